@@ -225,9 +225,10 @@ static int cli_restore_entry(int store, const struct fs_entry *saved, int destin
 	r = moved ? 0 : entry_copy(saved, &to, true);
 	if (!r)
 		r = conflicts_remove(store, saved);
-	if (!r)
-		print_sanitized(stdout, "restored", path);
-	return r;
+	if (r < 0)
+		return r;
+	print_sanitized(stdout, "restored", path);
+	return 0;
 }
 
 /* Also matches the sanitized path that print_sanitized() shows. */

@@ -98,10 +98,11 @@ int conflicts_remove(int store, const struct fs_entry *saved)
 {
 	const int flags = entry_is_directory(saved) ? AT_REMOVEDIR : 0;
 	AUTO_FREE char *part = strdup(saved->path);
+	int parents = 0;
 
 	if (unlinkat(saved->parent_fd, saved->name, flags) < 0 && errno != ENOENT)
 		return -errno;
-	for (char *slash; part && (slash = strrchr(part, '/'));) {
+	for (char *slash; part && (slash = strrchr(part, '/')); parents++) {
 		AUTO_FS_ENTRY struct fs_entry parent = FS_ENTRY_INIT;
 
 		*slash = '\0';
@@ -109,7 +110,7 @@ int conflicts_remove(int store, const struct fs_entry *saved)
 		    unlinkat(parent.parent_fd, parent.name, AT_REMOVEDIR) < 0)
 			break;
 	}
-	return 0;
+	return parents;
 }
 
 bool conflict_set_is_legacy(const char *name)

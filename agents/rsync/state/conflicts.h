@@ -53,7 +53,7 @@ int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd,
 int conflicts_save(int store, const struct conflict_set_id *set, int top_fd,
 		   const struct fs_entry *entry, bool copy);
 
-/* Removes a saved file or an empty directory, and the parents that become empty. 0 or -errno. */
+/* Removes a saved file or an empty directory, and the parents that become empty. Returns their number, or -errno. */
 int conflicts_remove(int store, const struct fs_entry *saved);
 
 struct conflict_set_list conflicts_list_sets(int store); /* includes legacy sets */

@@ -11,11 +11,11 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "base/hash.h"
 #include "base/log.h"
 #include "base/untrusted_dir.h"
 #include "daemon/blocking_job.h"
 #include "rsync/config.h"
+#include "rsync/state/churn.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
@@ -39,9 +39,8 @@
 	(16U << 20)		     /* largest file copied; copying blocks the event loop */
 #define TRASH_DISCARD_TIMEOUT_MS 200 /* how long discarding may block the event loop */
 #define TRASH_WARNING_INTERVAL_S 3600
-#define TRASH_NEWER_PASSES_MAX 64
-#define TRASH_PATH_USAGE_SLOTS 16384
-#define TRASH_SCORE_BUCKETS 512
+#define TRASH_NEGLIGIBLE_WASTE_DIVISOR                                                             \
+	64 /* waste below this fraction of the trash does not count */
 #define TRASH_HOLD_MARKER "../deletions-held" /* an empty directory next to the store */
 
 struct trash_disk_space {
@@ -53,12 +52,17 @@ struct trash_disk_space {
 	uint64_t min_bytes_per_entry; /* bytes that even a small entry counts against the limit */
 };
 
-/* The cost that is charged to one path, in the sets that a sweep has visited. */
-struct trash_path_usage {
-	uint64_t hash;
-	uint64_t accounted_bytes, bytes_of_newer_passes; /* the latter without `last_pass_index` */
-	int last_pass_index;
-	unsigned newer_pass_count; /* up to TRASH_NEWER_PASSES_MAX */
+/* What is still to be discarded. An eviction ends when none of these demands is left. */
+struct trash_eviction {
+	int trash_fd, top_fd;
+	time_t expire_before;
+	int64_t disk_bytes,
+		inodes; /* counted down here, because some filesystems report freed space late */
+	int64_t cost;	/* against the size limit */
+	uint64_t min_cost;
+	const struct churn *churn; /* NULL if there was no time to measure it */
+	struct trash_sweep *sweep; /* if set, its disk is kept from filling up meanwhile */
+	uint64_t discarded;
 };
 
 /* A file with several names, and how many of them a sweep has found in the trash. */
@@ -77,8 +81,8 @@ struct trash_sweep { /* until the blocking job is done, only its thread uses thi
 	uint64_t size_limit, free_bytes_target;
 	struct trash_usage usage_before, usage;
 	uint64_t evicted_entries; /* entries discarded because the disk was short */
-	struct trash_path_usage path_usage[TRASH_PATH_USAGE_SLOTS];
-	uint64_t bytes_by_rank[TRASH_SCORE_BUCKETS]; /* see trash_eviction_rank() */
+	struct churn churn;
+	uint64_t highest_waste; /* see trash_entry_waste() */
 };
 
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault)
@@ -173,13 +177,19 @@ static bool has_other_names(const struct fs_entry *e)
 	return !entry_is_directory(e) && e->st.stx_nlink > 1;
 }
 
-/* Returns whether an entry of the trash is an old version of a large file that `top_fd` contains. */
-static bool is_large_old_version(int top_fd, const struct fs_entry *e)
+/*
+ * Returns how much the trash gains by not keeping entries like this one: the churn at its path or, for an old version
+ * of a large file that `top_fd` contains, its size. It is 0 for an ordinary deletion.
+ */
+static uint64_t trash_entry_waste(int top_fd, const struct churn *churn, const struct fs_entry *e)
 {
+	const char *path = strchr(e->path, '/');
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
+	const bool large_version = trash_entry_bytes(e) >= TRASH_LARGE_VERSION_BYTES &&
+				   !has_other_names(e) && !entry_open(top_fd, path + 1, &live) &&
+				   entry_is_file(&live);
 
-	return trash_entry_bytes(e) >= TRASH_LARGE_VERSION_BYTES && !has_other_names(e) &&
-	       !entry_open(top_fd, strchr(e->path, '/') + 1, &live) && entry_is_file(&live);
+	return MAX(large_version ? trash_entry_bytes(e) : 0, churn ? churn_score(churn, path) : 0);
 }
 
 /* Returns the bytes to discard so that the source's applications have room for a burst of writes. */
@@ -214,124 +224,82 @@ static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 		       excess;
 }
 
-/*
- * Discards entries, oldest first, until `bytes_needed` bytes and the reserve are free. Unless `top_fd`
- * is -1, it discards only old versions of that directory's large files. It counts what it frees in *d,
- * because some filesystems report that late. Returns the number of discarded entries.
- */
-static uint64_t trash_discard_oldest(int store, const struct conflict_set_list *sets, int top_fd,
-				     struct trash_disk_space *d, uint64_t bytes_needed,
-				     const struct deadline *deadline)
+/* Returns the cost against the size limit. An entry takes no space of its own after a rename, for example. */
+static uint64_t trash_name_cost(const struct fs_entry *e, bool takes_space, uint64_t min_cost)
 {
-	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-	const struct fs_entry *e = &walk.entry;
-	uint64_t evicted = 0;
+	return takes_space ? trash_entry_cost(e, min_cost) : min_cost / 16;
+}
 
-	for (int i = 0; i < sets->count; i++) {
-		const char *set = sets->items[i]->d_name;
+static void trash_discard_entry(struct trash_eviction *v, const struct fs_entry *e)
+{
+	const int parents = conflicts_remove(v->trash_fd, e);
 
-		for (walk_start(&walk, store, set, NULL); walk_next_replicated(&walk);) {
-			if (!disk_is_short(d, bytes_needed) ||
-			    (deadline && deadline_passed(deadline)))
-				return evicted;
-			if ((top_fd >= 0 && !is_large_old_version(top_fd, e)) ||
-			    conflicts_remove(store, e))
-				continue;
-			evicted++;
-			if (!has_other_names(e)) {
-				d->bytes_over_reserve += (int64_t)trash_entry_bytes(e);
-				d->inodes_over_reserve++;
-			}
-		}
-		if (top_fd < 0)
-			(void)unlinkat(store, set, AT_REMOVEDIR);
+	if (parents < 0)
+		return;
+	v->discarded++;
+	v->cost -= (int64_t)(trash_name_cost(e, !has_other_names(e), v->min_cost) +
+			     (uint64_t)parents * v->min_cost);
+	if (!has_other_names(e)) {
+		v->disk_bytes -= (int64_t)trash_entry_bytes(e);
+		v->inodes--;
 	}
-	return evicted;
+}
+
+static bool trash_eviction_reaches(const struct trash_eviction *v, const char *set,
+				   const struct deadline *deadline)
+{
+	return (v->disk_bytes > 0 || v->inodes > 0 || v->cost > 0 ||
+		conflict_set_creation_time(set) < v->expire_before) &&
+	       !(deadline && deadline_passed(deadline));
+}
+
+static void trash_sweep_check_space(struct trash_sweep *s);
+
+/* Discards the entries with at least this waste, oldest first. The deadline may be NULL. */
+static void trash_discard_oldest(struct trash_eviction *v, uint64_t min_waste,
+				 const struct deadline *deadline)
+{
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(v->trash_fd);
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+
+	for (int i = 0; i < sets.count; i++) {
+		const char *set = sets.items[i]->d_name;
+
+		if (!trash_eviction_reaches(v, set, deadline))
+			return;
+		walk_start(&walk, v->trash_fd, set, NULL);
+		while (trash_eviction_reaches(v, set, deadline) && walk_next_replicated(&walk)) {
+			if (!min_waste ||
+			    trash_entry_waste(v->top_fd, v->churn, &walk.entry) >= min_waste)
+				trash_discard_entry(v, &walk.entry);
+			if (v->sweep)
+				trash_sweep_check_space(v->sweep);
+		}
+		if (!min_waste)
+			(void)unlinkat(v->trash_fd, set, AT_REMOVEDIR);
+	}
 }
 
 /*
- * Frees `bytes_needed` bytes and the reserve. Old versions of large files go first, as far as they can
- * be found before a writer fills the disk. Returns the number of discarded entries.
+ * Frees `bytes_needed` bytes and the reserve. Waste goes first, as far as it can be found before a writer
+ * fills the disk. Returns the number of discarded entries.
  */
 static uint64_t trash_free_space(int store, int top_fd, uint64_t bytes_needed,
 				 const struct deadline *deadline)
 {
-	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
-	struct trash_disk_space d = measure_disk(store, 0);
-	uint64_t evicted = 0;
+	const struct trash_disk_space d = measure_disk(store, 0);
+	const struct deadline search =
+		deadline_in(MIN(d.check_interval_ms, TRASH_VERSION_SEARCH_MAX_MS));
+	struct trash_eviction v = {.trash_fd = store,
+				   .top_fd = top_fd,
+				   .disk_bytes = (int64_t)bytes_needed - d.bytes_over_reserve,
+				   .inodes = -d.inodes_over_reserve};
 
-	if (!disk_is_short(&d, bytes_needed))
-		return 0;
-	sets = conflicts_list_sets(store);
-	if (top_fd >= 0 && d.bytes_over_reserve < (int64_t)bytes_needed) {
-		const struct deadline search =
-			deadline_in(MIN(d.check_interval_ms, TRASH_VERSION_SEARCH_MAX_MS));
-
-		evicted = trash_discard_oldest(store, &sets, top_fd, &d, bytes_needed, &search);
-	}
-	return evicted + trash_discard_oldest(store, &sets, -1, &d, bytes_needed, deadline);
-}
-
-/* Advances *path and *hash by one component. Returns the slot of the path up to there. */
-static struct trash_path_usage *next_path_usage(struct trash_sweep *s, const char **path,
-						uint64_t *hash)
-{
-	const char *end = strchrnul(*path + 1, '/');
-
-	*hash = hash_update(*hash, *path, (size_t)(end - *path));
-	*path = end;
-	return &s->path_usage[(*hash ^ *hash >> 32) % TRASH_PATH_USAGE_SLOTS];
-}
-
-/*
- * Returns the sum of what newer sets have charged to a path and its parents, each times the number of
- * those sets: churn recurs, and an accident does not. Sets *recurring to the end of the longest part
- * of the path that a newer set contains, if there is one.
- */
-static uint64_t measure_churn(struct trash_sweep *s, const char *path, int set,
-			      const char **recurring)
-{
-	uint64_t churn = 0, hash = HASH_SEED;
-
-	while (*path) {
-		struct trash_path_usage *c = next_path_usage(s, &path, &hash);
-
-		if (c->hash != hash)
-			continue;
-		if (c->last_pass_index != set && c->bytes_of_newer_passes != c->accounted_bytes) {
-			c->bytes_of_newer_passes = c->accounted_bytes;
-			c->newer_pass_count += c->newer_pass_count < TRASH_NEWER_PASSES_MAX;
-		}
-		c->last_pass_index = set;
-		if (c->newer_pass_count)
-			*recurring = path;
-		churn += c->bytes_of_newer_passes * c->newer_pass_count;
-	}
-	return churn;
-}
-
-/*
- * Charges a cost to the recurring part of a path and below, but not to its parents, so that churn does
- * not count against its neighbors. Paths that share a slot wear each other down; the costly one keeps it.
- */
-static void add_path_usage(struct trash_sweep *s, const char *path, const char *recurring, int set,
-			   uint64_t cost)
-{
-	uint64_t hash = HASH_SEED;
-
-	while (*path) {
-		struct trash_path_usage *c = next_path_usage(s, &path, &hash);
-
-		if (path < recurring)
-			continue;
-		if (c->hash == hash)
-			c->accounted_bytes += cost;
-		else if (c->accounted_bytes >= cost)
-			c->accounted_bytes -= cost;
-		else
-			*c = (struct trash_path_usage){
-				.hash = hash, .accounted_bytes = cost, .last_pass_index = set};
-	}
+	if (v.disk_bytes > 0)
+		trash_discard_oldest(&v, 1, &search);
+	if (v.disk_bytes > 0 || v.inodes > 0)
+		trash_discard_oldest(&v, 0, deadline);
+	return v.discarded;
 }
 
 static int compare_linked_files(const void *a, const void *b)
@@ -373,117 +341,73 @@ static void trash_sweep_check_space(struct trash_sweep *s)
 	s->next_space_check = deadline_in(disk.check_interval_ms);
 }
 
-/* Returns the logarithm of a score, in eighths. */
-static unsigned trash_eviction_rank(uint64_t score)
+static void trash_measure_entry(struct trash_sweep *s, int set, const struct fs_entry *e,
+				uint64_t min_cost)
 {
-	unsigned shift = 0;
+	const bool takes_space = trash_note_name(s, e);
+	const uint64_t cost = trash_name_cost(e, takes_space, min_cost);
 
-	while (score >> shift >= 16)
-		shift++;
-	return 8 * shift + (unsigned)(score >> shift);
+	if (!entry_is_directory(e))
+		churn_add(&s->churn, set, strchr(e->path, '/'), cost);
+	s->highest_waste = MAX(s->highest_waste, trash_entry_waste(s->top_fd, NULL, e));
+	if (takes_space)
+		s->usage.disk_bytes += trash_entry_bytes(e);
+	else
+		s->usage.shared_bytes += trash_entry_bytes(e);
+	s->usage.accounted_bytes += cost;
 }
 
-/*
- * Measures and ranks all entries, newest first. Discards those above the rank `last`, and those of
- * that rank beyond the cost `kept`; they do not count against older ones. Returns whether it
- * discarded any.
- */
-static bool trash_rank_and_evict(struct trash_sweep *s, const struct conflict_set_list *sets,
-				 unsigned last, uint64_t kept)
+static void trash_measure(struct trash_sweep *s, uint64_t min_cost)
 {
-	const uint64_t min_cost = measure_disk(s->trash_fd, s->size_limit).min_bytes_per_entry;
+	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
 	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-	bool discarded = false;
 
-	memset(s->path_usage, 0, sizeof(s->path_usage));
-	memset(s->bytes_by_rank, 0, sizeof(s->bytes_by_rank));
+	memset(&s->churn, 0, sizeof(s->churn));
 	tdestroy(TAKE_PTR(s->linked_files), free);
 	s->usage = (struct trash_usage){.accounted_bytes = 0};
-	for (int i = sets->count - 1; i >= 0; i--) {
-		const uint64_t newer_cost = s->usage.accounted_bytes;
+	s->highest_waste = 0;
+	for (int i = sets.count - 1; i >= 0; i--) {
+		const uint64_t before = s->usage.accounted_bytes;
 
-		walk_start(&walk, s->trash_fd, sets->items[i]->d_name, NULL);
+		walk_start(&walk, s->trash_fd, sets.items[i]->d_name, NULL);
 		while (walk_next_replicated(&walk)) {
-			const struct fs_entry *e = &walk.entry;
-			const char *path = strchr(e->path, '/');
-			const char *recurring = path;
-			const bool takes_space = trash_note_name(s, e);
-			const uint64_t bytes = takes_space ? trash_entry_bytes(e) : 0;
-			const uint64_t cost = takes_space ? MAX(bytes, min_cost) : min_cost / 16;
-			/*
-			 * Newer trash elsewhere counts a little, so that age breaks ties. An old version
-			 * of a large file counts against itself, since it alone can exceed the limit.
-			 */
-			const unsigned rank = trash_eviction_rank(
-				newer_cost / 64 + measure_churn(s, path, i, &recurring) +
-				(is_large_old_version(s->top_fd, e) ? bytes : 0));
-
+			trash_measure_entry(s, i, &walk.entry, min_cost);
 			trash_sweep_check_space(s);
-			s->bytes_by_rank[rank] += cost;
-			if (rank > last || (rank == last && s->bytes_by_rank[rank] > kept)) {
-				discarded = !conflicts_remove(s->trash_fd, e) || discarded;
-				continue;
-			}
-			if (!entry_is_directory(e))
-				add_path_usage(s, path, recurring, i, cost);
-			s->usage.disk_bytes += bytes;
-			s->usage.shared_bytes += trash_entry_bytes(e) - bytes;
-			s->usage.accounted_bytes += cost;
 		}
 		s->usage.largest_pass_accounted_bytes = MAX(s->usage.largest_pass_accounted_bytes,
-							    s->usage.accounted_bytes - newer_cost);
+							    s->usage.accounted_bytes - before);
 	}
-	return discarded;
+	s->highest_waste = MAX(s->highest_waste, churn_highest_score(&s->churn));
 }
 
-/* Measures the trash and discards the highest ranks if it is too large. Returns whether it did. */
+/* Measures the trash. If it is too large, discards the worst waste or else the oldest. Returns whether it did. */
 static bool trash_shrink(struct trash_sweep *s)
 {
-	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
-	struct trash_disk_space disk;
-	unsigned last = TRASH_SCORE_BUCKETS - 1;
-	struct trash_usage usage;
-	uint64_t excess;
+	struct trash_disk_space disk = measure_disk(s->trash_fd, s->size_limit);
+	struct trash_eviction v = {.trash_fd = s->trash_fd,
+				   .top_fd = s->top_fd,
+				   .min_cost = disk.min_bytes_per_entry,
+				   .churn = &s->churn,
+				   .sweep = s};
 
-	(void)trash_rank_and_evict(s, &sets, TRASH_SCORE_BUCKETS, 0);
-	usage = s->usage;
+	trash_measure(s, v.min_cost);
 	disk = measure_disk(s->trash_fd, s->size_limit);
-	excess = trash_bytes_over_limit(&usage, &disk, s->size_limit, s->on_source);
-	if (!excess)
-		return false;
-	for (; last && excess > s->bytes_by_rank[last]; last--)
-		excess -= s->bytes_by_rank[last];
-	if (trash_rank_and_evict(s, &sets, last,
-				 s->bytes_by_rank[last] - MIN(excess, s->bytes_by_rank[last])))
-		return true;
-	s->usage = usage;
-	return false;
-}
-
-static void trash_discard_expired(struct trash_sweep *s)
-{
-	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = conflicts_list_sets(s->trash_fd);
-	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
-
-	for (int i = 0; i < sets.count; i++) {
-		const char *set = sets.items[i]->d_name;
-
-		if (conflict_set_creation_time(set) >= s->expire_before)
-			return;
-		for (walk_start(&walk, s->trash_fd, set, NULL); walk_next_replicated(&walk);) {
-			(void)conflicts_remove(s->trash_fd, &walk.entry);
-			trash_sweep_check_space(s);
-		}
-		(void)unlinkat(s->trash_fd, set, AT_REMOVEDIR);
-	}
+	v.cost = (int64_t)trash_bytes_over_limit(&s->usage, &disk, s->size_limit, s->on_source);
+	if (v.cost && s->highest_waste > s->usage.accounted_bytes / TRASH_NEGLIGIBLE_WASTE_DIVISOR)
+		trash_discard_oldest(&v, s->highest_waste / 2, NULL);
+	if (v.cost && !v.discarded)
+		trash_discard_oldest(&v, 0, NULL);
+	return v.discarded;
 }
 
 static void trash_sweep_run(void *data)
 {
 	struct trash_sweep *s = data;
+	struct trash_eviction expiry = {
+		.trash_fd = s->trash_fd, .expire_before = s->expire_before, .sweep = s};
 
 	trash_sweep_check_space(s);
-	trash_discard_expired(s);
+	trash_discard_oldest(&expiry, 0, NULL);
 	while (trash_shrink(s))
 		continue;
 }

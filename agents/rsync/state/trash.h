@@ -5,12 +5,11 @@
  *
  * It is .quorate/trash/v1 or, with mode=snapshot, DIRECTORY.snapshots/.trash/v1, and has the layout
  * of the conflict store (rsync/state/conflicts.h). There is no index: the directories are the only
- * state. Files leave it for three reasons:
+ * state. Files leave it when they are older than trash_age, when the disk is short of blocks or inodes, and when
+ * the trash exceeds its size limit, which is lower on the source.
  *
- *  - They are older than trash_age.
- *  - The disk is short of blocks or inodes. Old versions of large files go first, then the oldest.
- *  - The trash exceeds its size limit, which is lower on the source. Those with the most newer trash
- *    at or near their own path go first, so that sessions and logs displace only each other.
+ * There is one order: waste before other files, and the oldest first within each. Waste is an old version of a large
+ * file, or churn (rsync/state/churn.h). A short disk leaves no time to measure the latter.
  *
  * Expiry keeps its state in the history (rsync/state/history.h).
  */

@@ -399,7 +399,7 @@ static bool move_older_conflict_to_trash(struct installer *in, const char *set,
 	in_set.path = newer->path;
 	if (!trash_take(in->ctx, &in->trash_fd, install_get_conflict_set(in), set_fd, &in_set))
 		return false;
-	if (conflicts_remove(in->conflicts_fd, &older))
+	if (conflicts_remove(in->conflicts_fd, &older) < 0)
 		return false;
 	in->conflict_store_bytes -=
 		MIN(in->conflict_store_bytes, conflicts_entry_used_bytes(&older));
