@@ -116,7 +116,7 @@ RENDERERS := $(ROOMS:%=$(B)/render/%)
 MAN_PAGES := $(AGENTS:%=ocf-metadata/ocf_quorate_%.7) $(FENCE_NAMES:%=ocf-metadata/%.8) \
 	$(sort $(wildcard agents/*/*.8 cli/*.8))
 BUILT_PAGES := $(addprefix $(B)/man/,$(notdir $(MAN_PAGES)))
-UNITS := $(wildcard $(foreach d,cli/metrics libexec,$d/*.service $d/*.timer))
+UNITS := $(wildcard $(foreach d,cli/alert cli/metrics libexec,$d/*.service $d/*.timer))
 SCRIPTS := $(filter-out $(UNITS),$(wildcard libexec/*))
 ALERT_RULES := cli/metrics/quorate-alerts.yml
 ANSIBLE_FILES = $(shell cd ansible && find * -type f ! -name '*.pyc' ! -name '*~')

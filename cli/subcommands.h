@@ -13,8 +13,9 @@ enum cli_exit_status {
 	CLI_EXIT_CLUSTER_UNREADABLE = 3, /* the cluster could not be read */
 };
 
-extern const struct command addresses_command, check_command, follows_command, metrics_command,
-	migrate_command, status_command, switchover_command, timeline_command, why_command;
+extern const struct command addresses_command, alert_command, check_command, follows_command,
+	metrics_command, migrate_command, status_command, switchover_command, timeline_command,
+	why_command;
 
 /* Complete the names of the running cluster's nodes and resources. */
 command_completer complete_node_names, complete_resource_ids;

@@ -37,6 +37,9 @@ struct other_node {
 	long long silent_since_ms; /* 0 while its daemon reports */
 };
 
+/* Dividing the order of a failure by this gives its time, in seconds since 1970. */
+#define TRANSITIONS_PER_SECOND_MAX 1000000
+
 /* A resource's failures on this node. */
 struct failure_facts {
 	bool is_banned; /* by giving way */

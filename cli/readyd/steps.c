@@ -67,19 +67,39 @@ static void set_private_attribute(const struct watched_resource *resource, const
 			  pacemaker_cmd_set_private_attribute(name.text, value, NULL));
 }
 
-/* `queue` names the resource whose later commands must wait for this one. A NULL node means all nodes. */
-static void clear_failures(struct watched_resource *resource, const struct failure_facts *failures,
-			   const char *node, const char *queue)
+/* A failure can be cleared before any status has shown it. This has a queue of its own, so that it delays no recovery. */
+static void publish_cleared_failure(const struct watched_resource *resource,
+				    const struct failure_facts *failures, const char *node)
+{
+	AUTO_BUF struct buf value = BUF_INIT;
+
+	buf_addf(&value, "%lld %s %s",
+		 failures->has_failed ? failures->order / TRANSITIONS_PER_SECOND_MAX :
+					clock_sec(CLOCK_REALTIME),
+		 resource->facts->id, node);
+	command_queue_add(&resource->watch->commands, CLEARED_FAILURE_ATTRIBUTE,
+			  pacemaker_cmd_set_private_attribute(CLEARED_FAILURE_ATTRIBUTE,
+							      buf_text_or_exit(&value), NULL));
+}
+
+/* `queue` names the resource whose later commands must wait for this one. */
+static void clear_failures(struct watched_resource *resource, size_t node, bool on_all_nodes,
+			   const char *queue)
 {
 	const struct survey_resource *facts = resource->facts;
+	const struct failure_facts *failures = &facts->instances[node].failures;
+	const char *name = resource->watch->survey.nodes[node].name;
+	const char *target = on_all_nodes ? NULL : name;
 	const struct attribute_name ban = ban_name(resource);
 
 	if (failures->has_failed)
 		command_queue_add(&resource->watch->commands, queue,
-				  pacemaker_cmd_clear_failures(facts->id, facts->is_clone, node));
+				  pacemaker_cmd_clear_failures(facts->id, facts->is_clone, target));
 	else if (failures->is_banned)
 		command_queue_add(&resource->watch->commands, queue,
-				  pacemaker_cmd_delete_attribute_of(ban.text, node));
+				  pacemaker_cmd_delete_attribute_of(ban.text, target));
+	if (failures->has_failed || failures->is_banned)
+		publish_cleared_failure(resource, failures, name);
 }
 
 static void give_way(struct watched_resource *resource, size_t successor)
@@ -96,8 +116,7 @@ static void give_way(struct watched_resource *resource, size_t successor)
 	if (resource->fails_monitor)
 		return;
 	WATCH_EACH_MEMBER(member, resource)
-		clear_failures(member, &member->facts->instances[successor].failures, node,
-			       resource->facts->id);
+		clear_failures(member, successor, false, resource->facts->id);
 	set_attribute(resource, ban_name(resource), "INFINITY");
 	resource->needs_placement = false;
 	watch->changed_ms = resource->gave_way_ms = clock_ms(CLOCK_MONOTONIC);
@@ -121,7 +140,7 @@ static void readmit(struct watched_resource *resource)
 
 	log_line(&watch->log, LOG_NOTICE,
 		 "%s: clearing the failures on this node: the fault has ended", id);
-	clear_failures(resource, &local_facts(resource)->failures, watch->node, id);
+	clear_failures(resource, watch->survey.local, false, id);
 	(void)num_format((unsigned long long)clock_sec(CLOCK_REALTIME), now);
 	set_private_attribute(resource, RECOVERED_ATTRIBUTE_SUFFIX, now);
 }
@@ -138,8 +157,7 @@ static void retry(struct watched_resource *resource, size_t node)
 		log_init(&log, RETRY_LOG_TAG, NULL);
 	log_line(&log, LOG_NOTICE, "%s: clearing the failures on %s to retry the start", facts->id,
 		 clears_all_nodes ? "all nodes" : name);
-	clear_failures(resource, &facts->instances[node].failures, clears_all_nodes ? NULL : name,
-		       facts->id);
+	clear_failures(resource, node, clears_all_nodes, facts->id);
 }
 
 static void take_step(struct watched_resource *resource, const struct decision *decision)

@@ -19,7 +19,6 @@
 #define RETRY_ALERT_NAME "retry-resource"
 #define RETRY_ALERT_TURN_MS 10000 /* the default of the alert's attribute `interval` */
 #define OWN_AGENT_TURN_MS 600000
-#define TRANSITIONS_PER_SECOND_MAX 1000000
 
 /* The configuration ---------------------------------------------------------------------------- */
 

@@ -193,6 +193,18 @@ static enum nagios_state nagios_join_problems(struct nagios_report *n, struct bu
 	return worst;
 }
 
+enum nagios_state nagios_rate_resource(const struct status_input *input, const json_t *item)
+{
+	struct nagios_report n = {.input = input,
+				  .problems = {BUF_INIT, BUF_INIT, BUF_INIT, BUF_INIT}};
+	const enum nagios_state state =
+		nagios_check_resource(&n, json_string_or_empty(item, "resource"), item);
+
+	for (size_t i = 0; i < ARRAY_SIZE(n.problems); i++)
+		buf_release(&n.problems[i]);
+	return state;
+}
+
 enum nagios_state nagios_print(const struct status_input *input, const json_t *summary,
 			       struct buf *line)
 {

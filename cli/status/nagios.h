@@ -19,6 +19,9 @@ enum nagios_state {
 /* The line for a constant reason, where nothing may be allocated. */
 #define NAGIOS_UNKNOWN_OUTPUT(reason) "QUORATE UNKNOWN - " reason " | readable=0;;;0;1\n"
 
+/* Returns the state of one resource of the summary, apart from its member "healthy". */
+enum nagios_state nagios_rate_resource(const struct status_input *input, const json_t *item);
+
 /* Append the line for the input's summary, or for the reason why there is none. */
 enum nagios_state nagios_print(const struct status_input *input, const json_t *summary,
 			       struct buf *line);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* `quorate status`: the cluster on one screen. */
 
+#include "cli/status/status.h"
+
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -17,7 +19,6 @@
 #include "cli/json_members.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
-#include "cli/status/summary.h"
 #include "cli/subcommands.h"
 #include "cli/takeover/failover.h"
 
@@ -47,8 +48,9 @@ static int status_fail(const struct command_line *line, const char *reason)
 	return fail_cluster_unreadable("quorate status", reason);
 }
 
-static int status_print(const struct command_line *line, const struct status_input *input)
+static int status_print(const struct status_input *input, void *data)
 {
+	const struct command_line *line = *(const struct command_line **)data;
 	const bool json = command_has_option(line, "json");
 	const bool colours = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -69,7 +71,7 @@ static int status_print(const struct command_line *line, const struct status_inp
 	return json_get_bool(summary, "healthy") ? CLI_EXIT_OK : CLI_EXIT_PROBLEM;
 }
 
-static int status_query_and_print(const struct command_line *line)
+int status_query(status_consumer *consume, void *data, struct fault *fault)
 {
 	const struct deadline deadline = deadline_in(STATUS_TIMEOUT_MS);
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
@@ -77,29 +79,38 @@ static int status_query_and_print(const struct command_line *line)
 	AUTO_JSON json_t *statuses = json_object();
 	struct daemon_statuses daemons = {.by_instance_id = statuses};
 	AUTO_JSON json_t *fencing = NULL, *failover = NULL;
-	struct fault fault = FAULT_INIT;
-	int r = cib_load(NULL, &deadline, &fault, &cib, NULL);
+	int r = cib_load(NULL, &deadline, fault, &cib, NULL);
 
 	if (!r)
-		r = state_read(NULL, &deadline, &fault, &state);
+		r = state_read(NULL, &deadline, fault, &state);
+	if (r && !fault->kind)
+		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
 	if (r) {
-		fault_prepend(&fault, "cannot determine the state of the cluster: ");
-		return status_fail(line, fault.kind ? fault.reason : strerror(-r));
+		fault_prepend(fault, "cannot determine the state of the cluster: ");
+		return r;
 	}
 	state_detect_staleness(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_statuses_query(&daemons, &state.resources[i], &deadline);
 	failover = failover_assess_live(&cib, &state, statuses, &deadline);
-	return status_print(line,
-			    &(const struct status_input){.state = &state,
-							 .cib = &cib,
-							 .daemon_statuses = statuses,
-							 .fencing_failures = fencing,
-							 .use_crmsh = prefers_crm_shell(NULL),
-							 .failover = failover,
-							 .certificate = certificate_read_validity(
-								 SITE_CERTIFICATE_PATH)});
+	return consume(&(const struct status_input){.state = &state,
+						    .cib = &cib,
+						    .daemon_statuses = statuses,
+						    .fencing_failures = fencing,
+						    .use_crmsh = prefers_crm_shell(NULL),
+						    .failover = failover,
+						    .certificate = certificate_read_validity(
+							    SITE_CERTIFICATE_PATH)},
+		       data);
+}
+
+static int status_query_and_print(const struct command_line *line)
+{
+	struct fault fault = FAULT_INIT;
+	const int r = status_query(status_print, &line, &fault);
+
+	return r < 0 ? status_fail(line, fault.reason) : r;
 }
 
 static void on_nagios_timeout(int number)

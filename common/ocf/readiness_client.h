@@ -18,6 +18,9 @@ struct call;
 #define READINESS_DAEMON "quorate-readyd"
 #define READINESS_DAEMON_BASE_NAME "readyd" /* of its files in the run directory */
 
+/* A private node attribute, "TIME RESOURCE NODE": the last failure that the daemon has cleared, for `quorate alert`. */
+#define CLEARED_FAILURE_ATTRIBUTE "quorate-cleared-failure-v1"
+
 #define READINESS_REQUEST_STATUS "status"   /* from a monitor that has found no problem */
 #define READINESS_REQUEST_PROBLEM "problem" /* the same, after which the daemon checks again */
 #define READINESS_REQUEST_PROBED                                                                   \

@@ -31,6 +31,8 @@ quorate_site_names: []
 quorate_certificate: ""
 quorate_certificate_key: ""
 
+quorate_alerts: {}
+
 quorate_check_ignore: []
 quorate_timeout: 600
 quorate_reboot: true

@@ -87,6 +87,9 @@ argument_specs:
         type: raw
         default: false
         description: Boolean. Whether existing data on several nodes are copies of each other.
+      quorate_alerts:
+        type: raw
+        description: A dictionary. The recipients of alerts, C(to) and C(from), or a C(command); optionally the text of C(msmtprc).
       quorate_check_ignore:
         type: list
         description: The rules of C(quorate check) whose findings you accept.

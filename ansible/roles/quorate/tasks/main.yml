@@ -126,6 +126,11 @@
       ansible.builtin.include_tasks: https.yml
       when: quorate_site_tls | default(false) | bool
 
+- name: Set up alerts
+  ansible.builtin.import_tasks: alerts.yml
+  when: quorate_alerts is truthy
+  tags: [alerts, cluster]
+
 - name: Report the differences
   ansible.builtin.import_tasks: differences.yml
   tags: cluster

@@ -1,0 +1,431 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/alert/incidents.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/line.h"
+
+#define DOUBLINGS_MAX 6
+
+/* Problems of different topics never share an incident, so that a lasting one delays no other's end. */
+enum topic {
+	TOPIC_CLUSTER,
+	TOPIC_CERTIFICATE,
+	TOPIC_BACKUP,
+	TOPIC_COUNT,
+};
+
+static const struct kind_traits {
+	const char *name;
+	long long sightings_needed;
+	enum topic topic;
+	bool is_warning; /* an expected consequence of planned work, and of anything more serious */
+} kinds[PROBLEM_KIND_COUNT] = {
+	[PROBLEM_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE},
+	[PROBLEM_UNREADABLE] = {"unreadable", RUNS_OUTAGE},
+	[PROBLEM_DOWN] = {"down", RUNS_OUTAGE},
+	[PROBLEM_NODE_LOST] = {"node-lost", 1},
+	[PROBLEM_FAILURE] = {"failure", 1},
+	[PROBLEM_CERTIFICATE_EXPIRED] = {"certificate-expired", RUNS_OUTAGE, TOPIC_CERTIFICATE},
+	[PROBLEM_NO_FAILOVER] = {"no-failover", RUNS_WARNING, .is_warning = true},
+	[PROBLEM_DEGRADED] = {"degraded", RUNS_WARNING, .is_warning = true},
+	[PROBLEM_BACKUP] = {"backup", RUNS_WARNING, TOPIC_BACKUP},
+	[PROBLEM_CERTIFICATE_EXPIRING] = {"certificate-expiring", RUNS_WARNING, TOPIC_CERTIFICATE},
+	[PROBLEM_PLANNED] = {"planned", RUNS_PLANNED},
+};
+
+#define EACH_PROBLEM(item, table)                                                                  \
+	for (__typeof__ (&(table)->problems[0])(item) = (table)->problems;                         \
+	     (item) < (table)->problems + (table)->count; (item)++)
+
+const char *problem_kind_name(enum problem_kind kind)
+{
+	return kinds[kind].name;
+}
+
+void sighting_set_texts(struct sighting *sighting, const char *subject, const char *node,
+			const char *text)
+{
+	(void)STR_CONCAT(sighting->subject, subject);
+	(void)STR_CONCAT(sighting->node, node);
+	(void)STR_CONCAT(sighting->text, text);
+	line_sanitize(sighting->subject);
+	line_sanitize(sighting->node);
+	line_sanitize(sighting->text);
+}
+
+static enum topic topic_of(const struct problem *problem)
+{
+	return kinds[problem->last.kind].topic;
+}
+
+static bool is_older(const struct incidents *table, long long time, long long runs)
+{
+	return table->now - time >= runs * table->interval;
+}
+
+static long long settle_runs(const struct problem *problem)
+{
+	return (long long)RUNS_SETTLE << MIN(problem->step / PHASE_COUNT, DOUBLINGS_MAX);
+}
+
+/* Advances to the next step that has this phase. */
+static void enter_phase(const struct incidents *table, struct problem *problem,
+			enum problem_phase phase)
+{
+	if (problem_phase(problem) == PHASE_IDLE)
+		problem->due_at = table->now;
+	do
+		problem->step++;
+	while (problem_phase(problem) != phase);
+	problem->changed_at = table->now;
+	problem->sightings = 0;
+}
+
+static struct problem *find_problem(struct incidents *table, const struct sighting *key)
+{
+	EACH_PROBLEM(problem, table)
+	if (problem->last.kind == key->kind && !strcmp(problem->last.subject, key->subject) &&
+	    !strcmp(problem->last.node, key->node))
+		return problem;
+	return NULL;
+}
+
+/* Returns NULL if the problem is new, and the table already contains `limit` of its kind. */
+static struct problem *find_or_add_problem(struct incidents *table, const struct sighting *key,
+					   int limit)
+{
+	struct problem *found = find_problem(table, key);
+
+	EACH_PROBLEM(problem, table)
+	limit -= problem->last.kind == key->kind;
+	if (found || limit <= 0 || table->count == PROBLEMS_MAX)
+		return found;
+	found = &table->problems[table->count++];
+	*found = (struct problem){.last = *key, .seen_at = table->now};
+	found->last.happened_at = 0;
+	return found;
+}
+
+static bool is_forgotten(const struct incidents *table, const struct problem *problem)
+{
+	return problem_phase(problem) == PHASE_IDLE &&
+	       is_older(table, problem->changed_at, RUNS_MEMORY);
+}
+
+void incidents_begin(struct incidents *table, long long now, long long interval)
+{
+	size_t kept = 0;
+
+	table->now = now;
+	table->interval = interval;
+	/* The clock may have been set back. */
+	table->retry_at = MIN(table->retry_at, now + RUNS_RETRY_MAX * interval);
+	table->planned_until = MIN(table->planned_until, now + RUNS_GRACE * interval);
+	EACH_PROBLEM(problem, table)
+	{
+		problem->is_seen_here = problem->is_present = problem->is_selected = false;
+		problem->seen_at = MIN(problem->seen_at, now);
+		if (is_forgotten(table, problem))
+			problem->step = 0;
+		if (is_older(table, problem->seen_at, RUNS_SETTLE))
+			problem->sightings = 0;
+		if (problem->step || !is_older(table, problem->seen_at, RUNS_SETTLE))
+			table->problems[kept++] = *problem;
+	}
+	table->count = kept;
+}
+
+bool incidents_is_current(const struct incidents *table, const struct incidents *other)
+{
+	return !is_older(table, other->now, 2LL * RUNS_HEARTBEAT);
+}
+
+void incidents_merge(struct incidents *table, const struct incidents *other)
+{
+	/* The nodes that saw the end of its incidents have forgotten them by now. */
+	const bool is_obsolete = is_older(table, other->now, RUNS_MEMORY);
+
+	EACH_PROBLEM(theirs, other)
+	{
+		const bool is_present = theirs->is_seen_here && incidents_is_current(table, other);
+		const bool has_progress = theirs->step && !is_forgotten(table, theirs) &&
+					  (!is_obsolete || problem_phase(theirs) == PHASE_DUE);
+		struct problem *ours =
+			is_present || has_progress ?
+				find_or_add_problem(table, &theirs->last, MERGED_PER_KIND_MAX) :
+				NULL;
+
+		if (!ours)
+			continue;
+		/* Each part of a partitioned cluster may have reported it. All nodes adopt the later incident. */
+		if (has_progress &&
+		    (theirs->step > ours->step ||
+		     (theirs->step == ours->step && theirs->incident > ours->incident))) {
+			ours->step = theirs->step;
+			ours->changed_at = theirs->changed_at;
+			ours->due_at = theirs->due_at;
+			ours->incident = theirs->incident;
+			ours->sightings = 0;
+			ours->seen_at = table->now;
+			memcpy(ours->last.text, theirs->last.text, sizeof(ours->last.text));
+		}
+		if (is_present) {
+			ours->is_present = true;
+			ours->seen_at = table->now;
+		}
+	}
+}
+
+static bool are_in_same_incident(const struct problem *one, const struct problem *other)
+{
+	return problem_phase(one) == PHASE_REPORTED && problem_phase(other) == PHASE_REPORTED &&
+	       one->incident == other->incident && topic_of(one) == topic_of(other);
+}
+
+/* Returns whether each problem of that one's incident has been absent for its settling time, divided by `divisor`. */
+static bool incident_is_over(const struct incidents *table, const struct problem *member,
+			     int divisor)
+{
+	EACH_PROBLEM(problem, table)
+	if (are_in_same_incident(problem, member) &&
+	    !is_older(table, problem->seen_at, settle_runs(problem) / divisor))
+		return false;
+	return problem_phase(member) == PHASE_REPORTED;
+}
+
+/* An event stays in Pacemaker's history. It may belong to a problem that became due just before or after it. */
+static bool is_new_event(const struct incidents *table, const struct problem *problem,
+			 long long time)
+{
+	return time > problem->last.happened_at &&
+	       time > (problem_phase(problem) == PHASE_IDLE ? problem->changed_at :
+							      problem->due_at - table->interval);
+}
+
+static void apply_sighting(struct incidents *table, const struct sighting *sighting)
+{
+	const long long event = sighting->happened_at;
+	const struct sighting overflow = {.kind = sighting->kind, .subject = "others"};
+	struct problem *problem;
+
+	if (event && is_older(table, event, RUNS_EVENT_AGE_MAX))
+		return;
+	problem = find_or_add_problem(table, sighting, PROBLEMS_PER_KIND_MAX) ?:
+			  find_or_add_problem(table, &overflow, MERGED_PER_KIND_MAX + 1);
+	if (!problem || (event && !is_new_event(table, problem, event)))
+		return;
+	/* Its return is news, although other problems have kept its incident open. */
+	if (problem_phase(problem) == PHASE_REPORTED &&
+	    is_older(table, problem->seen_at, settle_runs(problem)) &&
+	    !incident_is_over(table, problem, 1))
+		enter_phase(table, problem, PHASE_IDLE);
+	memcpy(problem->last.text, sighting->text, sizeof(problem->last.text));
+	problem->last.happened_at = MAX(problem->last.happened_at, event);
+	problem->is_seen_here = problem->is_present = true;
+	problem->seen_at = table->now;
+	if (event && problem_phase(problem) == PHASE_IDLE)
+		enter_phase(table, problem, PHASE_DUE);
+}
+
+/* Returns whether `cause` makes it impossible to see whether the problem has ended. */
+static bool conceals(const struct sighting *cause, const struct sighting *problem)
+{
+	if (cause->kind == PROBLEM_DOWN)
+		return !strcmp(cause->subject, problem->subject);
+	return (cause->kind == PROBLEM_NODE_LOST || cause->kind == PROBLEM_PLANNED) &&
+	       !cause->happened_at && *cause->node && !strcmp(cause->node, problem->node);
+}
+
+static void sustain_concealed_problems(struct incidents *table,
+				       const struct observation *observation)
+{
+	EACH_PROBLEM(problem, table)
+	{
+		bool is_concealed = observation->view != VIEW_COMPLETE;
+
+		for (size_t i = 0; i < observation->count; i++)
+			is_concealed |= conceals(&observation->sightings[i], &problem->last);
+		if (is_concealed && problem_phase(problem) != PHASE_IDLE)
+			problem->seen_at = table->now;
+	}
+}
+
+/* A fenced node is offline like one that was shut down, but that is no planned work. */
+static bool is_unreported_planned_work(const struct incidents *table, const struct problem *problem)
+{
+	EACH_PROBLEM(loss, table)
+	if (loss->last.kind == PROBLEM_NODE_LOST && problem_phase(loss) != PHASE_IDLE &&
+	    !strcmp(loss->last.node, problem->last.node) && !is_older(table, loss->seen_at, 1))
+		return false;
+	return problem->last.kind == PROBLEM_PLANNED && problem->is_seen_here &&
+	       problem_phase(problem) == PHASE_IDLE;
+}
+
+static void update_grace_periods(struct incidents *table, enum cluster_view view)
+{
+	bool is_healthy = view == VIEW_COMPLETE;
+
+	EACH_PROBLEM(problem, table)
+	{
+		is_healthy &= !problem->is_seen_here || topic_of(problem) != TOPIC_CLUSTER;
+		if (is_unreported_planned_work(table, problem))
+			table->planned_until = table->now + RUNS_GRACE * table->interval;
+	}
+	if (view == VIEW_STOPPED)
+		table->starting_runs = 0;
+	else
+		table->starting_runs = is_healthy ? RUNS_GRACE :
+						    MIN(table->starting_runs + 1, RUNS_GRACE);
+	table->blind_runs = view >= VIEW_UNMONITORED ? 0 : table->blind_runs + 1;
+}
+
+static void count_sighting(struct incidents *table, struct problem *problem, enum cluster_view view)
+{
+	const enum problem_kind kind = problem->last.kind;
+	const bool is_expected = kinds[kind].is_warning && table->now < table->planned_until;
+
+	if (!problem->is_seen_here || problem_phase(problem) != PHASE_IDLE)
+		return;
+	if (kind == PROBLEM_PLANNED ? !is_unreported_planned_work(table, problem) :
+				      table->starting_runs < RUNS_GRACE)
+		return;
+	/* Another partition may be serving. What this one sees only accompanies the loss of quorum. */
+	if (view == VIEW_UNRELIABLE && kind > PROBLEM_UNREADABLE)
+		return;
+	if (++problem->sightings >= (is_expected ? RUNS_PLANNED : kinds[kind].sightings_needed))
+		enter_phase(table, problem, PHASE_DUE);
+}
+
+/* Returns whether the reported `cause` accounts for a problem, which then needs no message of its own. */
+static bool explains(const struct incidents *table, const struct problem *cause,
+		     const struct problem *problem)
+{
+	const enum problem_kind kind = problem->last.kind;
+	const bool is_loss = cause->last.kind == PROBLEM_NODE_LOST;
+	const bool is_same_node = is_loss && !strcmp(cause->last.node, problem->last.node);
+
+	if (problem_phase(cause) != PHASE_REPORTED || cause->last.kind > PROBLEM_FAILURE ||
+	    is_older(table, cause->seen_at, RUNS_SETTLE))
+		return false;
+	if (kinds[kind]
+		    .is_warning) /* during the recovery, or while a node catches up after its return */
+		return !is_older(table, cause->changed_at, RUNS_GRACE) ||
+		       (is_loss && cause->seen_at < table->now);
+	if (kind == PROBLEM_FAILURE)
+		return is_same_node || conceals(&cause->last, &problem->last);
+	/* The other side of a partition that has healed. */
+	return kind <= PROBLEM_UNREADABLE && is_same_node && !table->blind_runs;
+}
+
+static void join_explaining_incident(struct incidents *table, struct problem *problem)
+{
+	const enum problem_phase phase = problem_phase(problem);
+
+	if (phase == PHASE_REPORTED || (phase == PHASE_IDLE && !problem->is_seen_here))
+		return;
+	EACH_PROBLEM(cause, table)
+	if (explains(table, cause, problem)) {
+		enter_phase(table, problem, PHASE_REPORTED);
+		problem->incident = cause->incident;
+		return;
+	}
+}
+
+void incidents_observe(struct incidents *table, const struct observation *observation)
+{
+	for (size_t i = 0; i < observation->count; i++)
+		apply_sighting(table, &observation->sightings[i]);
+	sustain_concealed_problems(table, observation);
+	update_grace_periods(table, observation->view);
+	EACH_PROBLEM(problem, table)
+	{
+		count_sighting(table, problem, observation->view);
+		join_explaining_incident(table, problem);
+	}
+}
+
+/* The turns follow the clock, so a node that is lost or cannot send is passed over without an election. */
+static bool may_send(const struct incidents *table, size_t rank, size_t node_count)
+{
+	const long long run = table->now / table->interval;
+
+	/* A node that has just booted does not know yet what the others have sent. */
+	if (table->blind_runs && table->blind_runs < RUNS_GRACE &&
+	    table->starting_runs < RUNS_GRACE)
+		return false;
+	if (table->now < table->retry_at)
+		return false;
+	return node_count <= 1 ||
+	       ((size_t)(run / RUNS_TURN) % node_count == rank && run % RUNS_TURN < RUNS_TURN / 2);
+}
+
+/* Selects the due problems, and the other current ones of their topics. Returns false if none is due yet. */
+static bool select_new_problems(struct incidents *table)
+{
+	bool is_due[TOPIC_COUNT] = {false}, has_selected = false;
+
+	EACH_PROBLEM(problem, table)
+	is_due[topic_of(problem)] |= problem_phase(problem) == PHASE_DUE &&
+				     (is_older(table, problem->due_at, RUNS_GATHER) ||
+				      problem->due_at > table->now + table->interval);
+	EACH_PROBLEM(problem, table)
+	{
+		const bool accompanies = problem_phase(problem) == PHASE_IDLE &&
+					 problem->is_present &&
+					 problem->last.kind != PROBLEM_PLANNED;
+
+		problem->is_selected = is_due[topic_of(problem)] &&
+				       (problem_phase(problem) == PHASE_DUE || accompanies);
+		has_selected |= problem->is_selected;
+	}
+	return has_selected;
+}
+
+/* Incidents that end at about the same time share the message. Returns false if none is over. */
+static bool select_resolved_problems(struct incidents *table)
+{
+	bool is_any_over = false;
+
+	EACH_PROBLEM(problem, table)
+	{
+		if (problem_phase(problem) == PHASE_DUE)
+			return false;
+		is_any_over |= incident_is_over(table, problem, 1);
+	}
+	EACH_PROBLEM(problem, table)
+	problem->is_selected = is_any_over && incident_is_over(table, problem, 2);
+	return is_any_over;
+}
+
+enum message_kind incidents_choose_message(struct incidents *table, size_t rank, size_t node_count)
+{
+	if (!may_send(table, rank, node_count))
+		return MESSAGE_NONE;
+	if (select_new_problems(table))
+		return MESSAGE_PROBLEM;
+	return select_resolved_problems(table) ? MESSAGE_RESOLVED : MESSAGE_NONE;
+}
+
+void incidents_record_delivery(struct incidents *table, enum message_kind kind, bool succeeded)
+{
+	/* A command that times out may have delivered the message, so the retries must not flood. */
+	if (!succeeded) {
+		const long long runs = 1LL << MIN(table->failed_deliveries, DOUBLINGS_MAX);
+
+		table->failed_deliveries++;
+		table->retry_at = table->now + MIN(runs, RUNS_RETRY_MAX) * table->interval;
+		return;
+	}
+	table->failed_deliveries = 0;
+	EACH_PROBLEM(problem, table)
+	{
+		if (!problem->is_selected)
+			continue;
+		enter_phase(table, problem, kind == MESSAGE_PROBLEM ? PHASE_REPORTED : PHASE_IDLE);
+		if (kind == MESSAGE_PROBLEM)
+			problem->incident = table->now;
+	}
+}

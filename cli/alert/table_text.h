@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The table of problems (incidents.h) as JSON, for the state files and for the other nodes. Readers ignore unknown
+ * members and kinds, so that later releases can add some.
+ */
+#pragma once
+
+#include "base/buf.h"
+#include "cli/alert/incidents.h"
+
+#define TABLE_TEXT_MAX (1U << 20) /* bytes */
+
+/* Appends everything that the next run on this node needs. */
+void table_format_local(const struct incidents *table, struct buf *text);
+
+/* Appends the shared members. The text changes only with the problems, and once per heartbeat. */
+void table_format_shared(const struct incidents *table, struct buf *text);
+
+/* Reads either form. Returns false, with an empty table, if the text is invalid or has another version. */
+bool table_parse(const char *text, size_t length, struct incidents *ret_table);
