@@ -15,6 +15,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "base/line.h"
 #include "command/dispatch.h"
 #include "command/lookup.h"
@@ -37,6 +38,7 @@
 
 #define CLI_PROGRAM "quorate-rsync"
 #define CLI_REQUEST_TIMEOUT_MS 86400000LL /* the initial synchronization may take hours */
+#define CLI_ENVIRONMENT_BYTES_MAX (1U << 20)
 #define CLI_PROGRESS_INTERVAL_MS 200
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
@@ -351,6 +353,22 @@ static bool cli_is_valid_timestamp(const char *text)
 	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
 }
 
+/* The conflicts may be in the state directory, which the daemon's environment can override. */
+static void cli_adopt_state_directory(const struct local_daemon *daemon)
+{
+	static const char prefix[] = "QUORATE_STATEDIR=";
+	AUTO_BUF struct buf variables = BUF_INIT;
+	char path[32];
+
+	(void)snprintf(path, sizeof(path), "/proc/%d/environ",
+		       (int)daemon_ctl_pid(&daemon->daemon_ctl));
+	if (file_read(path, CLI_ENVIRONMENT_BYTES_MAX, &variables))
+		return;
+	for (size_t at = 0; at < variables.length; at += strlen(variables.data + at) + 1)
+		if (!strncmp(variables.data + at, prefix, strlen(prefix)))
+			(void)setenv("QUORATE_STATEDIR", variables.data + at + strlen(prefix), 1);
+}
+
 /* Runs "restore CONFLICT [RESOURCE]" or "conflicts [RESOURCE]". */
 static int cli_run_conflicts_or_restore(const struct command_line *line)
 {
@@ -378,6 +396,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	r = lookup_one_daemon(line, line->operands[restores], &daemon);
 	if (r)
 		return r;
+	cli_adopt_state_directory(&daemon);
 	r = record_load(&record, daemon.run_base_path);
 	if (!r)
 		r = config_read(&record, &config, &fault);
