@@ -172,7 +172,9 @@ static void add_item(struct observation *observation, const struct status_input 
 	if (json_get_bool(item, "healthy") || (is_failure && !json_get_bool(item, "degraded")) ||
 	    !strcmp(name, CERTIFICATE_NOTICE_SUBJECT))
 		return;
-	if (!strcmp(list->json_path, "failover"))
+	if (!strcmp(name, BACKUP_NOTICE_SUBJECT))
+		observation_add(observation, PROBLEM_BACKUP, "", "", "%s: %s", name, text);
+	else if (!strcmp(list->json_path, "failover"))
 		observation_add(observation, PROBLEM_NO_FAILOVER, name, "",
 				"no node could take over %s", name);
 	else

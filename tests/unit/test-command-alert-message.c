@@ -58,6 +58,21 @@ static void test_status_yields_problems(void **state)
 	assert_true(planted_each("alerts", expect_sightings) >= 8);
 }
 
+static void test_backup_notice_has_its_own_kind(void **state)
+{
+	CLEANUP(observation_release) struct observation observation = {.sightings = NULL};
+	const struct cluster_state cluster = {.dc = "n1", .has_quorum = true};
+	const struct cib cib = CIB_INIT;
+	AUTO_JSON json_t *summary = json_pack("{s:[{s:s, s:s, s:b}]}", "notices", "subject",
+					      BACKUP_NOTICE_SUBJECT, "text", "overdue", "healthy",
+					      false);
+
+	observation_add_status(&observation, &(struct status_input){.state = &cluster, .cib = &cib},
+			       summary, "n1");
+	assert_int_equal(observation.count, 1);
+	assert_int_equal(observation.sightings[0].kind, PROBLEM_BACKUP);
+}
+
 static void test_config_is_validated(void **state)
 {
 	static const struct config_case {
@@ -122,6 +137,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_status_yields_problems),
+		cmocka_unit_test(test_backup_notice_has_its_own_kind),
 		cmocka_unit_test(test_config_is_validated),
 		cmocka_unit_test(test_user_text_cannot_damage_mail),
 	};
