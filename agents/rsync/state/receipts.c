@@ -316,14 +316,19 @@ void receipts_add(int fd, const struct fs_entry *e)
 	receipts_insert_key(fd, hash_path_and_stat(e), NULL);
 }
 
+bool receipts_stamp_is_old(const struct sync_position *stamp, const struct lineage *lineage)
+{
+	const size_t middle = LINEAGE_PARENTS_MAX / 2;
+
+	return lineage->parent_count > middle &&
+	       !position_is_after(stamp, &lineage->parents[middle]);
+}
+
 void receipts_renew(int fd, const struct fs_entry *e, const struct sync_position *stamp,
 		    const struct lineage *lineage)
 {
-	const size_t middle = LINEAGE_PARENTS_MAX / 2;
-	const bool old = lineage->parent_count > middle &&
-			 !position_is_after(stamp, &lineage->parents[middle]);
-
-	receipts_insert_key(fd, hash_path_and_stat(e), old ? &lineage->parents[0] : stamp);
+	receipts_insert_key(fd, hash_path_and_stat(e),
+			    receipts_stamp_is_old(stamp, lineage) ? &lineage->parents[0] : stamp);
 }
 
 void receipts_remove(int fd, const struct fs_entry *e)

@@ -50,10 +50,10 @@ void receipts_remove(int receipts, const struct fs_entry *entry);
 bool receipts_get_entry_position(int receipts, const struct fs_entry *entry,
 				 struct sync_position *ret_stamp);
 
-/*
- * Keeps a receipt whose stamp is part of the history. A stamp that the history will soon forget is
- * moved up to its newest parent.
- */
+/* Returns whether the history will soon forget the stamp. */
+bool receipts_stamp_is_old(const struct sync_position *stamp, const struct lineage *lineage);
+
+/* Keeps a receipt whose stamp is part of the history. An old stamp is moved up to its newest parent. */
 void receipts_renew(int receipts, const struct fs_entry *entry, const struct sync_position *stamp,
 		    const struct lineage *lineage);
 

@@ -168,7 +168,6 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_file &&
 	    !p->options.may_have_unique_files)
 		p->pre_upgrade_synced_until_ns = pre_upgrade_synced_until_ns(p->ctx, &file);
-	walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	return true;
 }
 
@@ -199,14 +198,16 @@ static bool source_history_has_version(const struct sync_pass *p, const struct s
 	return lineage_contains(&validity->source_lineage, stamp);
 }
 
-static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *stamp, bool equal)
+/* `stored`: the receipt is in the table, and not only in the inode. */
+static void pass_keep_receipt(struct sync_pass *p, const struct sync_position *stamp, bool stored,
+			      bool equal)
 {
+	const struct lineage *lineage = &p->receipt_context->source_lineage;
 	const struct fs_entry *e = &p->walk.entry;
 
-	if (stamp->generation)
-		receipts_renew(p->installer.receipts_fd, e, stamp,
-			       &p->receipt_context->source_lineage);
-	else if (equal)
+	if (stamp->generation && (!stored || receipts_stamp_is_old(stamp, lineage)))
+		receipts_renew(p->installer.receipts_fd, e, stamp, lineage);
+	else if (!stamp->generation && equal)
 		receipts_add(p->installer.receipts_fd, e);
 	if (equal && entry_is_file(e) && p->receipt_context->unclean_shutdown &&
 	    !position_is_after(&p->receipt_context->flushed_position, stamp)) {
@@ -223,28 +224,18 @@ static bool recover_lost_receipt(const struct sync_pass *p, const struct fs_entr
 	       !position_is_after(&p->receipt_context->flushed_position, ret_stamp);
 }
 
-static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
+static void revalidate_receipt(struct sync_pass *p, const struct fs_entry *e)
 {
-	const struct fs_entry *e = &p->walk.entry;
 	const int receipts = p->installer.receipts_fd;
 	struct sync_position stamp;
-	bool equal, suspect, proven;
+	const bool stored = receipts_get_entry_position(receipts, e, &stamp);
+	const bool equal = path_matches_source(p, e->path);
+	bool suspect, proven;
 
-	if (!p->revalidates_receipts)
-		return PASS_LIST_REPLACED_ON_SOURCE;
-	if (walk_is_seeking_replicated(&p->walk))
-		return PASS_REVALIDATE_RECEIPTS;
-	if (!walk_next_replicated(&p->walk)) {
-		if (!p->walk.error)
-			receipts_set_verified_generation(receipts, p->options.source_generation);
-		return PASS_LIST_REPLACED_ON_SOURCE;
-	}
-	equal = path_matches_source(p, e->path);
-	if (receipts_get_entry_position(receipts, e, &stamp) ||
-	    recover_lost_receipt(p, e, &stamp)) {
+	if (stored || recover_lost_receipt(p, e, &stamp)) {
 		if (source_history_has_version(p, &stamp)) {
-			pass_keep_receipt(p, &stamp, equal);
-			return PASS_REVALIDATE_RECEIPTS;
+			pass_keep_receipt(p, &stamp, stored, equal);
+			return;
 		}
 		receipts_remove(receipts, e);
 	}
@@ -256,7 +247,6 @@ static enum pass_step pass_revalidate_receipts(struct sync_pass *p)
 		receipts_add(receipts, e);
 	else if (entry_is_file(e))
 		changes_add(&p->ctx->pass_history->content_unverified_files, CHANGE_FILE, e->path);
-	return PASS_REVALIDATE_RECEIPTS;
 }
 
 /* Comparison ----------------------------------------------------------------------------------- */
@@ -334,7 +324,7 @@ static enum pass_step pass_scan_differences(struct sync_pass *p)
 
 	p->comparison_started_ns = clock_ns(FILE_TIME_CLOCK);
 	pass_start_pull(p, PULL_SCAN_DIFFERENCES, NULL, &ops);
-	return PASS_REVALIDATE_RECEIPTS;
+	return PASS_LIST_REPLACED_ON_SOURCE;
 }
 
 static void on_source_replacements_listed(const struct pull_result *result, void *data)
@@ -375,14 +365,15 @@ static enum pass_step pass_list_replaced_on_source(struct sync_pass *p)
 {
 	static const struct pull_ops ops = {.done = on_source_replacements_listed};
 
-	if (p->options.changes_missed_since_s || p->ctx->config->checksum_files_percent)
+	if (p->revalidates_receipts || p->options.changes_missed_since_s ||
+	    p->ctx->config->checksum_files_percent)
 		walk_start(&p->walk, p->installer.top_fd, "", p->ctx->filter);
 	p->replaced_on_source.scanning = false;
 	if (p->options.changes_missed_since_s) {
 		pass_take_over_missed_changes(&p->options);
 		pass_start_pull(p, PULL_FETCH_PATHS, &p->checksum_files, &ops);
 	}
-	return PASS_CHOOSE_CHECKSUM_FILES;
+	return PASS_EXAMINE_LOCAL_FILES;
 }
 
 static enum checksum_reason checksum_reason(const struct sync_pass *p, const struct fs_entry *file)
@@ -405,7 +396,8 @@ static enum checksum_reason checksum_reason(const struct sync_pass *p, const str
 	return CHECKSUM_NOT_NEEDED;
 }
 
-static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
+/* One walk revalidates the receipts and chooses the files to compare by checksum. */
+static enum pass_step pass_examine_local_files(struct sync_pass *p)
 {
 	const struct fs_entry *e = &p->walk.entry;
 	enum checksum_reason reason;
@@ -413,18 +405,24 @@ static enum pass_step pass_choose_checksum_files(struct sync_pass *p)
 	if (p->checksum_files.count == PULL_CHUNK_PATHS)
 		return PASS_COMPARE_CHECKSUMS;
 	if (walk_is_seeking_replicated(&p->walk))
-		return PASS_CHOOSE_CHECKSUM_FILES;
-	if (!walk_next_replicated(&p->walk))
+		return PASS_EXAMINE_LOCAL_FILES;
+	if (!walk_next_replicated(&p->walk)) {
+		if (p->revalidates_receipts && !p->walk.error)
+			receipts_set_verified_generation(p->installer.receipts_fd,
+							 p->options.source_generation);
 		return changes_has_any(&p->checksum_files) ? PASS_COMPARE_CHECKSUMS :
 							     PASS_MERGE_ANNOUNCED_PATHS;
+	}
+	if (p->revalidates_receipts)
+		revalidate_receipt(p, e);
 	reason = entry_is_file(e) ? checksum_reason(p, e) : CHECKSUM_NOT_NEEDED;
 	if (reason == CHECKSUM_NOT_NEEDED || !path_matches_source(p, e->path) ||
 	    changes_find(p->options.announced_paths, e->path))
-		return PASS_CHOOSE_CHECKSUM_FILES;
+		return PASS_EXAMINE_LOCAL_FILES;
 	changes_add(&p->checksum_files, CHANGE_FILE, e->path);
 	if (reason == CHECKSUM_MAYBE_CONFLICT)
 		changes_add(&p->comparison.conflict_candidates, CHANGE_FILE, e->path);
-	return PASS_CHOOSE_CHECKSUM_FILES;
+	return PASS_EXAMINE_LOCAL_FILES;
 }
 
 static void pass_on_checksum_mismatch(const struct rsync_output_item *item, void *data)
@@ -461,7 +459,7 @@ static enum pass_step pass_compare_checksums(struct sync_pass *p)
 static enum pass_step pass_end_checksum_chunk(struct sync_pass *p)
 {
 	changes_clear(&p->checksum_files);
-	return PASS_CHOOSE_CHECKSUM_FILES;
+	return PASS_EXAMINE_LOCAL_FILES;
 }
 
 /* Requests an arbitrary path, since rsync sends the top directory's attributes with any path. */
@@ -740,9 +738,8 @@ static void pass_run(void *data)
 {
 	static enum pass_step (*const steps[PASS_END])(struct sync_pass *) = {
 		[PASS_SCAN_DIFFERENCES] = pass_scan_differences,
-		[PASS_REVALIDATE_RECEIPTS] = pass_revalidate_receipts,
 		[PASS_LIST_REPLACED_ON_SOURCE] = pass_list_replaced_on_source,
-		[PASS_CHOOSE_CHECKSUM_FILES] = pass_choose_checksum_files,
+		[PASS_EXAMINE_LOCAL_FILES] = pass_examine_local_files,
 		[PASS_COMPARE_CHECKSUMS] = pass_compare_checksums,
 		[PASS_END_CHECKSUM_CHUNK] = pass_end_checksum_chunk,
 		[PASS_MERGE_ANNOUNCED_PATHS] = pass_merge_announced_paths,

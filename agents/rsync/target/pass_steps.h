@@ -191,9 +191,8 @@ struct cutover {
 /* A full pass starts at PASS_SCAN_DIFFERENCES, and a batch of announced paths at PASS_SELECT_PATHS. */
 enum pass_step {
 	PASS_SCAN_DIFFERENCES, /* lists the differences by size and time */
-	PASS_REVALIDATE_RECEIPTS,
 	PASS_LIST_REPLACED_ON_SOURCE,
-	PASS_CHOOSE_CHECKSUM_FILES, /* this step and the next two repeat for each chunk of files */
+	PASS_EXAMINE_LOCAL_FILES, /* this step and the next two repeat for each chunk of files */
 	PASS_COMPARE_CHECKSUMS,
 	PASS_END_CHECKSUM_CHUNK,
 	PASS_MERGE_ANNOUNCED_PATHS, /* adds the announced files, which may differ only in content */
@@ -235,7 +234,7 @@ struct sync_pass {
 	struct changes checksum_files;	       /* the current chunk */
 	struct changes still_unverified_files; /* replaces history.content_unverified_files */
 	size_t unverified_file_index;	       /* position in the latter */
-	struct dir_walk walk;		       /* for revalidation, then to find the sample */
+	struct dir_walk walk;		       /* of PASS_EXAMINE_LOCAL_FILES */
 	struct replaced_files
 		replaced_on_source; /* only if options.changes_missed_since_s is set */
 	unsigned source_scan_polls;
