@@ -3,11 +3,11 @@
 #
 # How the cost of ocf:quorate:rsync grows with the number of files, on two nodes of a real cluster with the content
 # recipe's timeouts. Each size has its own resource, and an ext4 loop filesystem on each node. The peer is one run of
-# plain rsync between the same nodes. Everything is measured once.
+# plain rsync between the same nodes. Each of up to three rounds has a new cluster and new filesystems.
 #
-# FILES selects the sizes, from 20000, 200000 and 1000000. It uses the functions of measure-rsync.sh.
+# FILES selects the sizes, from 2000, 20000, 200000 and 1000000. It uses the functions of measure-rsync.sh.
 
-IFS=, read -r -a scale_sizes <<<"${FILES:-20000,200000}"
+IFS=, read -r -a scale_sizes <<<"${FILES:-2000,20000,200000}"
 scale_files_per_directory=50 # as "lag plant" creates them
 # A target compares the files by content that arrived up to a minute before it was last in sync.
 scale_recent_seconds=62
@@ -15,17 +15,24 @@ scale_recent_seconds=62
 name_rsync-scale() { echo rsync; }
 floor_rsync-scale() { :; }
 packages_rsync-scale() { echo rsync pacemaker corosync; }
-need_rsync-scale() { echo "$BUILD"/{agents/rsync,libexec/quorate-rsync,tests/lab/lag} /usr/bin/{rsync,jq} /usr/sbin/{corosync,pacemakerd}; }
+need_rsync-scale() { echo "$BUILD"/{agents/rsync,libexec/quorate{,-rsync},tests/lab/lag} /usr/bin/{rsync,jq} /usr/sbin/{corosync,pacemakerd}; }
 
 inside_rsync-scale() {
-	local size copied
+	local size round
 	for size in "${scale_sizes[@]}"; do
-		grep -q "^copy.wall.$size " "$bench_lib/rsync-scale.rows" || die "FILES must list 20000, 200000 or 1000000, not '$size'"
+		grep -q "^copy.wall.$size " "$bench_lib/rsync-scale.rows" || die "FILES must list 2000, 20000, 200000 or 1000000, not '$size'"
 	done
 	rsync_set
+	for ((round = 0; round < rounds && round < 3; round++)); do
+		scale_round
+	done
+}
+
+scale_round() {
+	local size copied
 	measure 'two nodes and their files' scale_start
 	for size in "${scale_sizes[@]}"; do
-		measure "$size files: first copy" scale_step copy scale_start_resource
+		measure "$size files: first copy" scale_step copy scale_first_copy
 	done
 	copied=$SECONDS
 	for size in "${scale_sizes[@]}"; do
@@ -37,16 +44,18 @@ inside_rsync-scale() {
 	done
 	for size in "${scale_sizes[@]}"; do
 		measure "$size files: restart" scale_step restart scale_start_resource
+		measure "$size files: quorate switchover" scale_pause
 		measure "$size files: switchover" scale_step switchover scale_switchover
 		measure "$size files: failover" scale_failover
 		measure "$size files: verification" scale_verify
 	done
+	lab down >/dev/null 2>&1 && umount --recursive "$rsync_mounts" || die "the cluster could not be removed"
 }
 
-# Repeats our samples of 20 000 and 200 000 files side by side.
+# Repeats our samples of 200 000 files beside those of 20 000 or, for the pause, of 2000.
 outside_rsync-scale() {
 	local growth
-	growth=$(awk '$2 == "us" && sub(/\.20000$/, ".growth", $1) { print $1, "peer", $3 }
+	growth=$(awk '$2 == "us" && sub($1 ~ /^pause/ ? "[.]2000$" : "[.]20000$", ".growth", $1) { print $1, "peer", $3 }
 		$2 == "us" && sub(/\.200000$/, ".growth", $1) { print }' "$samples")
 	[[ $growth != *peer* ]] || echo "$growth" >>"$samples"
 }
@@ -69,6 +78,18 @@ scale_resource_xml() {
 		<nvpair id="files$size-port" name="port" value="$((rsync_port + ${#size}))"/>
 		<nvpair id="files$size-secrets" name="secrets_file" value="$rsync_disk/secret"/>
 		</instance_attributes></primitive></clone>
+	end
+}
+
+scale_site_xml() {
+	cat <<-end
+		<configuration><resources><primitive id="site$size" class="ocf" provider="pacemaker" type="Dummy">
+		<instance_attributes id="site$size-attributes">
+		<nvpair id="site$size-state" name="state" value="$rsync_disk/disks/$size/site"/>
+		</instance_attributes></primitive></resources><constraints>
+		<rsc_colocation id="site$size-with" rsc="site$size" with-rsc="files$size-clone" with-rsc-role="Promoted" score="INFINITY"/>
+		<rsc_order id="site$size-after" first="files$size-clone" first-action="promote" then="site$size" then-action="start"/>
+		</constraints></configuration>
 	end
 }
 
@@ -107,7 +128,8 @@ scale_start() {
 	done
 	on n1 corosync-cfgtool -R >/dev/null || return
 	for size in "${scale_sizes[@]}"; do
-		on n1 cibadmin --create --scope resources --xml-text "$(scale_resource_xml)" || return
+		on n1 cibadmin --create --scope resources --xml-text "$(scale_resource_xml)" &&
+			on n1 cibadmin --modify --allow-create --scope configuration --xml-text "$(scale_site_xml)" || return
 	done
 	scale_start_peer_server
 }
@@ -194,6 +216,28 @@ scale_start_resource() {
 	scale_set_role Started && scale_in_sync
 }
 
+scale_first_copy() {
+	scale_start_resource && sync -f "$rsync_mounts/n2/$size"
+}
+
+# scale_site_runs NODE
+scale_site_runs() {
+	[[ -e $rsync_mounts/$1/$size/site ]]
+}
+
+# Measures for how long a resource is stopped that follows the source, as the recipe's address does.
+scale_pause() {
+	local from=$scale_source to=$scale_target command end=$((SECONDS + 300))
+	within 60 scale_site_runs "$from" && within 30 quiet || return
+	on n1 "$BUILD/libexec/quorate" switchover "files$size" --to "$to" >>"$WORK/complaints" 2>&1 &
+	command=$!
+	while scale_site_runs "$from" && ((SECONDS < end)); do rest 0.01; done
+	scale_began=${EPOCHREALTIME/./}
+	while ! scale_site_runs "$to" && ((SECONDS < end)); do rest 0.01; done
+	scale_elapsed pause.wall
+	wait "$command" && scale_in_sync "$to" && scale_settle
+}
+
 scale_stop_resource() {
 	within 600 on "$scale_target" "$BUILD/libexec/quorate-rsync" sync "files$size" &&
 		scale_set_role Stopped && scale_no_daemons
@@ -220,6 +264,7 @@ scale_failover() {
 	local failed=$scale_source next=$scale_target
 	on n1 crm_resource --resource "files$size-clone" --clear >/dev/null && within 30 quiet &&
 		lab poweroff "$failed" >>"$WORK/complaints" 2>&1 || return
+	rm -f "$rsync_mounts/$failed/$size/site" # as on a tmpfs
 	scale_step failover scale_take_over "$failed" "$next"
 }
 
@@ -230,24 +275,29 @@ scale_take_over() {
 	lab boot "$1" nowait >>"$WORK/complaints" 2>&1 && scale_in_sync "$2"
 }
 
-# scale_peer_run KEY...: one pull from n1 to n2.
+# scale_peer_run KEY...: one pull from n1 to n2. A first copy is also flushed.
 scale_peer_run() {
-	local before key
+	local before key flush=0
 	before=$(spent "$peer_server")
 	printf 'peer\t/usr/bin/rsync\t-a\t--delete\t--exclude=/.quorate\t--sockopts=TCP_NODELAY\t%s\t%s\n' \
 		"rsync://192.0.2.1:$rsync_port/peer$size/" "$rsync_mounts/n2/$size/peer/" |
 		on n2 "$BUILD/tests/bench/toll" -f >"$WORK/peer" || return
+	if [[ $1 == copy ]]; then
+		flush=${EPOCHREALTIME/./}
+		sync -f "$rsync_mounts/n2/$size" || return
+		flush=$((${EPOCHREALTIME/./} - flush))
+	fi
 	rest 0.2
 	for key; do
-		awk -v key="$key" -v size="$size" -v server=$(($(spent "$peer_server") - before)) '$5 { exit 1 } {
-			print key ".wall." size, "peer", $3
+		awk -v key="$key" -v size="$size" -v flush="$flush" -v server=$(($(spent "$peer_server") - before)) '$5 { exit 1 } {
+			print key ".wall." size, "peer", $3 + flush
 			print key ".cpu." size, "peer", $2 + server
 			print key ".peak." size, "peer", $4 }' "$WORK/peer" || return
 	done
 }
 
 scale_peer() {
-	scale_peer_run copy && sync -f "$rsync_mounts/n2/$size" && scale_peer_run restart switchover failover
+	scale_peer_run copy && scale_peer_run restart switchover failover
 }
 
 # scale_logged PATTERN: the number of the resource's log lines that match.
