@@ -10,6 +10,9 @@
 #include "base/fault.h"
 #include "rsync/config.h"
 #include "rsync/state/daemon_context.h"
+#include "rsync/state/entry.h"
+#include "rsync/state/message.h"
+#include "rsync/state/trusted_path.h"
 #include "rsync/target/large_files.h"
 
 #define FRESH_FILES_SLOT "fresh"
@@ -159,22 +162,63 @@ void fresh_files_init(struct fresh_files *fresh, const struct daemon_context *ct
 	loop_timer_init(&fresh->round_timer, ctx->loop, fresh_files_start_round, fresh);
 }
 
-static void queue_files(struct fresh_files *fresh, const struct changes *changes)
+static bool deletes_local_directory(const struct fresh_files *fresh, const struct changes *changes)
 {
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+	AUTO_CLOSE int top_fd = -1;
+
+	if (!changes_count_kind(changes, CHANGE_DELETED) ||
+	    trusted_path_open(fresh->ctx->config->directory, &top_fd, NULL))
+		return false;
 	for (size_t i = 0; i < changes->count; i++)
-		if (changes->items[i].kind == CHANGE_FILE)
-			changes_add(&fresh->queued_paths, CHANGE_FILE, changes->items[i].path);
+		if (changes->items[i].kind == CHANGE_DELETED &&
+		    !entry_open(top_fd, changes->items[i].path, &e) && entry_is_directory(&e))
+			return true;
+	return false;
 }
 
-void fresh_files_add(struct fresh_files *fresh, const struct changes *changes, uint64_t sequence)
+static bool parent_is_announced(const struct changes *changes, const char *path)
 {
-	fresh->queued_sequence = sequence;
-	if (changes)
-		queue_files(fresh, changes);
-	else
-		fresh->lacks_files = true;
+	AUTO_FREE char *parent = entry_parent_path(path);
+
+	return parent && changes_find(changes, parent);
+}
+
+/* A renamed directory is left to the regular pass, which reuses its files and counts no deletions for them. */
+static void queue_files(struct fresh_files *fresh, const struct changes *changes)
+{
+	const bool may_rename = changes_count_kind(changes, CHANGE_DIRECTORY) &&
+				deletes_local_directory(fresh, changes);
+
+	for (size_t i = 0; i < changes->count; i++) {
+		const struct change *c = &changes->items[i];
+
+		if (c->kind != CHANGE_FILE)
+			continue;
+		if (may_rename && parent_is_announced(changes, c->path))
+			fresh->lacks_files = true;
+		else
+			changes_add(&fresh->queued_paths, CHANGE_FILE, c->path);
+	}
+}
+
+void fresh_files_on_changes(struct fresh_files *fresh, const struct sync_message *message)
+{
+	message_get_changes(message, &fresh->announcement);
+	if (message->more_follows)
+		return;
+	/* A few paths that get a pass at once have nothing to overtake. */
+	if (fresh->regular_options || fresh->announcement.count > FRESH_FILES_ROUND_PATHS_MAX)
+		queue_files(fresh, &fresh->announcement);
+	changes_clear(&fresh->announcement);
+	fresh->queued_sequence = message->sequence;
 	if (fresh->regular_options && !fresh->pass && !fresh->round_timer.is_armed)
 		loop_timer_set(&fresh->round_timer, 0);
+}
+
+void fresh_files_on_changes_missed(struct fresh_files *fresh)
+{
+	fresh->lacks_files = true;
 }
 
 void fresh_files_before_pass(struct fresh_files *fresh, const struct pass_options *options,
@@ -194,10 +238,10 @@ void fresh_files_before_pass(struct fresh_files *fresh, const struct pass_option
 	for (size_t i = 0; i < earlier.count; i++)
 		if (announced->needs_full_sync || changes_find(announced, earlier.items[i].path))
 			changes_add(&fresh->queued_paths, CHANGE_FILE, earlier.items[i].path);
-	if (options->full_pass) /* it fetches nothing before its comparison has ended */
-		queue_files(fresh, announced);
 	fresh->regular_options = options;
 	fresh->lacks_files = !only_verifies;
+	if (options->full_pass) /* it fetches nothing before its comparison has ended */
+		queue_files(fresh, announced);
 	loop_timer_set(&fresh->round_timer, FRESH_FILES_START_DELAY_MS);
 }
 
@@ -213,6 +257,7 @@ void fresh_files_after_pass(struct fresh_files *fresh)
 void fresh_files_clear(struct fresh_files *fresh)
 {
 	fresh_files_after_pass(fresh);
+	changes_clear(&fresh->announcement);
 	changes_clear(&fresh->queued_paths);
 	fresh->queued_sequence = fresh->received_sequence = 0;
 }

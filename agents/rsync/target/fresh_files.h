@@ -18,6 +18,8 @@
 #include "rsync/state/changes.h"
 #include "rsync/target/pass.h"
 
+struct sync_message;
+
 #define FRESH_FILES_ROUND_PATHS_MAX 128
 
 struct fresh_files {
@@ -25,6 +27,7 @@ struct fresh_files {
 	void (*on_progress)(void *data); /* `received_sequence` has advanced */
 	void *callback_data;
 	const struct pass_options *regular_options; /* NULL unless a regular pass runs */
+	struct changes announcement;		    /* until its last message has arrived */
 	struct changes queued_paths, round_paths;
 	uint64_t queued_sequence, round_sequence; /* of the latest change message in each set */
 	struct sync_pass *pass;			  /* fetches `round_paths` */
@@ -38,8 +41,8 @@ void fresh_files_init(struct fresh_files *fresh, const struct daemon_context *ct
 		      void (*on_progress)(void *data), void *data);
 void fresh_files_clear(struct fresh_files *fresh); /* also frees its memory */
 
-/* Queues the files of a change message. Without `changes`, that message was missed or lists no paths. */
-void fresh_files_add(struct fresh_files *fresh, const struct changes *changes, uint64_t sequence);
+void fresh_files_on_changes(struct fresh_files *fresh, const struct sync_message *message);
+void fresh_files_on_changes_missed(struct fresh_files *fresh);
 
 /*
  * Call when a regular pass starts; its options are borrowed until it ends. `only_verifies` is set if the copy

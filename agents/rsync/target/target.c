@@ -803,21 +803,10 @@ static void target_set_latest_sequence(struct sync_target *t, uint64_t sequence)
 		target_end_backoff(t);
 }
 
-static void target_queue_paths(struct sync_target *t, const struct sync_message *message)
-{
-	AUTO_CHANGES struct changes paths = CHANGES_INIT(0);
-
-	message_get_changes(message, &paths);
-	changes_add_all(&t->pending_paths, &paths);
-	/* A few paths that get a pass at once have nothing to overtake. */
-	if (t->pass || t->pending_paths.count > FRESH_FILES_ROUND_PATHS_MAX)
-		fresh_files_add(&t->fresh_files, &paths, message->sequence);
-}
-
-static void target_on_changes_missed(struct sync_target *t, uint64_t sequence)
+static void target_on_changes_missed(struct sync_target *t)
 {
 	target_schedule_comparison(t, TARGET_DUE_FULL_PASS);
-	fresh_files_add(&t->fresh_files, NULL, sequence);
+	fresh_files_on_changes_missed(&t->fresh_files);
 }
 
 void target_on_source_changes(struct sync_target *t, const struct sync_message *changes)
@@ -826,11 +815,13 @@ void target_on_source_changes(struct sync_target *t, const struct sync_message *
 	    changes->sequence <= t->latest_sequence)
 		return;
 	if (changes->needs_full_sync || changes->sequence != t->latest_sequence + 1)
-		target_on_changes_missed(t, changes->sequence);
+		target_on_changes_missed(t);
 	target_set_latest_sequence(t, changes->sequence);
 	/* Pending paths are kept even for a full pass, which compares them by content. */
-	if (!changes->needs_full_sync)
-		target_queue_paths(t, changes);
+	if (!changes->needs_full_sync) {
+		message_get_changes(changes, &t->pending_paths);
+		fresh_files_on_changes(&t->fresh_files, changes);
+	}
 	/* The old and the new name of a renamed file may be in different messages. */
 	if (changes->more_follows)
 		loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
@@ -844,7 +835,7 @@ void target_on_source_sequence(struct sync_target *target, uint64_t sequence)
 		return;
 	if (sequence > target->latest_sequence) {
 		target_set_latest_sequence(target, sequence);
-		target_on_changes_missed(target, sequence);
+		target_on_changes_missed(target);
 	}
 	if (target->due_work)
 		target_start_next_pass(target);
