@@ -163,7 +163,7 @@ sees_a_restore()
 	sleep "$pause"
 	block=$(grep -l restored= "$work"/runbook/[0-9]*) && changes "$source" '' "$(<"$block")" && fault_ends || return
 	for one in $(all_but "$source"); do
-		follow "$one" 'quorate-rsync sync' || on "$one" quorate-rsync allow site || return
+		follow "$one" 'quorate-rsync sync' || return
 	done
 }
 

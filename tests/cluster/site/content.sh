@@ -192,13 +192,31 @@ all_copies_in_sync()
 	[[ $(copies_in_sync | wc -l) == "${#nodes[@]}" ]]
 }
 
+# remove_unique_conflicts NODE SOURCE: fails at a conflict whose content is the start of the source's file, or all of it.
+remove_unique_conflicts()
+{
+	local store=/srv/site/.quorate/conflicts/ size name
+
+	[[ $rsync_mode == live ]] || store=/srv/conflicts/
+	on "$1" test -d "$store" || return 0
+	on "$1" find "$store" -type f -printf '%s %P\n' >"$work/found-conflicts" || return
+	while read -r size name; do
+		if on "$1" cat "$store$name" </dev/null | on "$2" cmp -s -n "$size" - "/srv/site/${name#*/}"; then
+			echo "$1 has saved $name as a conflict, although $2 has its $size bytes" && return 1
+		fi
+		echo "# removed on $1: the conflict $name of $size bytes" >>"$work/removed-conflicts"
+	done <"$work/found-conflicts"
+	on "$1" find "$store" -mindepth 1 -delete
+}
+
 # The status reports conflicts until the administrator has dealt with them. The oracle does not look for files there.
 content_recovered()
 {
-	local one
+	local source one
 
+	node_of address && source=$REPLY || return
 	for one in "${nodes[@]}"; do
-		on "$one" sh -c 'quorate-rsync status site >/dev/null && rm -rf /srv/site/.quorate/conflicts/* /srv/conflicts/*' &&
+		on "$one" quorate-rsync status site >/dev/null && remove_unique_conflicts "$one" "$source" &&
 			lab client -- curl -fsS --max-time 2 -H 'Host: site.example' "http://192.0.2.${one#n}/" | grep -qx home || return
 	done
 	node_of address
