@@ -11,6 +11,8 @@
 #	served_serial ADDRESS        prints the serial number of the certificate that is served there
 #	installed_serials            prints the distinct serial numbers of the nodes' certificates
 #	certificate_source           prints the node that renews
+#	validations PORT             prints how many validations that CA has started
+#	on_client CMD...             runs a server there until the test ends
 
 readonly acme_address=192.0.2.100
 
@@ -64,12 +66,24 @@ acme_up()
 	[[ -e $work/pebble.crt ]] || need "setup: the nodes trust the ACME server" trust_acme_server
 	jq -n --arg address "$acme_address" --arg files "$work/pebble" --argjson port "$1" --argjson seconds "$2" '{pebble: {
 		listenAddress: "\($address):\($port)", managementListenAddress: "\($address):\($port + 1000)", httpPort: 80, tlsPort: 443,
-		certificate: "\($files).crt", privateKey: "\($files).key", certificateValidityPeriod: $seconds}}' >"$work/pebble-$1.json"
+		certificate: "\($files).crt", privateKey: "\($files).key", certificateValidityPeriod: $seconds,
+		ocspResponderURL: "http://\($address):\($port + 2000)"}}' >"$work/pebble-$1.json"
 	# shellcheck disable=SC2016 # expanded on the client
 	lab client -- env PEBBLE_VA_NOSLEEP=1 PEBBLE_AUTHZREUSE=0 PEBBLE_WFE_NONCEREJECT=0 unshare --mount sh -ec \
 		'mount --bind "$0" /etc/hosts; pebble -config "$1" & tail --pid="$2" -f /dev/null; kill "$!"' \
 		"$work/hosts" "$work/pebble-$1.json" "$$" &>"$work/pebble-$1.log" &
 	need "setup: the ACME server starts" eventually 60 trust_issuer "$(($1 + 1000))"
+}
+
+validations()
+{
+	grep -c 'Pulled a task from the Tasks queue' "$work/pebble-$1.log"
+}
+
+on_client()
+{
+	# shellcheck disable=SC2016 # expanded on the client
+	lab client -- sh -c '"$@" & tail --pid="$0" -f /dev/null; kill "$!"' "$$" "$@" &>>"$work/client.log" &
 }
 
 https()

@@ -23,6 +23,7 @@
       retries: 10
       delay: 2
       changed_when: quorate_renewal.stdout | length > 0
+      when: (quorate_replication.stdout | from_json).role != 'source'
 
 - name: Check the expiry of a certificate that the cluster does not renew
   ansible.builtin.command: "{{ quorate_certificate_program }} renew"
