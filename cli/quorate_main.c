@@ -24,10 +24,9 @@ static const struct command ipvs_command = {
 };
 
 static const struct command *const commands[] = {
-	&status_command,    &check_command, &why_command,      &switchover_command,
-	&metrics_command,   &alert_command, &timeline_command, &migrate_command,
-	&mysql_command,	    &rsync_command, &ipvs_command,     &follows_command,
-	&addresses_command, NULL,
+	&status_command,  &check_command, &why_command,	     &switchover_command, &restart_command,
+	&metrics_command, &alert_command, &timeline_command, &migrate_command,	  &mysql_command,
+	&rsync_command,	  &ipvs_command,  &follows_command,  &addresses_command,  NULL,
 };
 
 static const struct command_program quorate_program = {

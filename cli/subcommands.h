@@ -14,8 +14,8 @@ enum cli_exit_status {
 };
 
 extern const struct command addresses_command, alert_command, check_command, follows_command,
-	metrics_command, migrate_command, status_command, switchover_command, timeline_command,
-	why_command;
+	metrics_command, migrate_command, restart_command, status_command, switchover_command,
+	timeline_command, why_command;
 
 /* Complete the names of the running cluster's nodes and resources. */
 command_completer complete_node_names, complete_resource_ids;
