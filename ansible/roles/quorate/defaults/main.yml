@@ -23,6 +23,7 @@ quorate_quorum_device: ""
 
 quorate_recipes: {}
 quorate_databases: []
+quorate_database_settings: {}
 quorate_data_is_replicated: false
 quorate_reconfigure: false
 

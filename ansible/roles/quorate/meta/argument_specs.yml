@@ -83,6 +83,10 @@ argument_specs:
         type: raw
         default: false
         description: Boolean. Whether to apply changed settings to existing resources.
+      quorate_database_settings:
+        type: raw
+        default: {}
+        description: Mapping of the database servers' options to their values. A change is applied by a rolling restart.
       quorate_data_is_replicated:
         type: raw
         default: false

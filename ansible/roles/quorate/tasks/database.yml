@@ -11,6 +11,24 @@
 - name: Set up replication
   when: not quorate_options.stat.exists
   block:
+    - name: Check the names of the settings
+      ansible.builtin.import_tasks: check_option_names.yml
+
+    # The cluster must not receive a server that cannot start.
+    - name: Restart MariaDB with the inventory's settings, or without them if that fails
+      ansible.builtin.shell:
+        cmd: |
+          file={{ quorate_settings_file | quote }}
+          install -m 644 /dev/stdin "$file" && systemctl restart mariadb && exit
+          journalctl --unit mariadb --lines 40 --output cat | grep -F ERROR >&2
+          rm -f "$file"
+          systemctl restart mariadb
+          exit 1
+        stdin: "{{ quorate_settings_text }}"
+        stdin_add_newline: false
+      changed_when: true
+      when: quorate_database_settings is truthy
+
     - name: Start MariaDB
       ansible.builtin.systemd:
         name: mariadb

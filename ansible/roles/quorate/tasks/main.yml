@@ -10,6 +10,10 @@
   ansible.builtin.import_tasks: inventory.yml
   tags: always
 
+- name: Check the database settings
+  ansible.builtin.import_tasks: check_database_settings.yml
+  tags: always
+
 - name: Inspect the nodes
   ansible.builtin.import_tasks: inspect.yml
   tags: always
@@ -82,6 +86,13 @@
       ansible.builtin.include_tasks: quorum_device.yml
       when: quorate_manages_quorum_device | bool and quorate_nodes_join_last | bool
 
+- name: Apply the database settings
+  when: "'database' in quorate_needs and not (ansible_check_mode and quorate_prepare_database | bool)"
+  tags: [settings, cluster]
+  block:
+    - name: Compare and apply the database settings
+      ansible.builtin.include_tasks: database_settings.yml
+
 - name: Verify the cluster
   when: not ansible_check_mode
   tags: cluster
@@ -133,4 +144,4 @@
 
 - name: Report the differences
   ansible.builtin.import_tasks: differences.yml
-  tags: cluster
+  tags: [settings, cluster]

@@ -116,6 +116,9 @@ quorate_has_single_fence_package: >-
   {{ ansible_facts.os_family == 'Suse' or ansible_facts.distribution == 'Ubuntu'
      or ansible_facts.distribution ~ ansible_facts.distribution_major_version == 'Debian12' }}
 
+quorate_settings_file: "{{ quorate_platform.option_dir }}/91-quorate-settings.cnf"
+quorate_settings_text: "{{ lookup('template', 'database_settings.cnf.j2') if quorate_database_settings else '' }}"
+
 # A server that the cluster already runs is never touched.
 quorate_prepare_database: >-
   {{ 'database' in quorate_needs and
