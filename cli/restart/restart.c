@@ -176,7 +176,7 @@ static int has_started(struct restart *s, const char *node)
 
 	if (failure)
 		return fault_set(&s->fault, FAULT_GENERIC, -ECANCELED,
-				 "the server on %s has failed: %s", node,
+				 "the server on %s has failed (see its error log): %s", node,
 				 state_failure_reason(failure));
 	if (!instance || !instance->running || instance->pending_op)
 		return fault_set(&s->fault, FAULT_TIMEOUT, -EAGAIN,
