@@ -117,7 +117,8 @@ MAN_PAGES := $(AGENTS:%=ocf-metadata/ocf_quorate_%.7) $(FENCE_NAMES:%=ocf-metada
 	$(sort $(wildcard agents/*/*.8 cli/*.8))
 BUILT_PAGES := $(addprefix $(B)/man/,$(notdir $(MAN_PAGES)))
 UNITS := $(wildcard $(foreach d,cli/alert cli/metrics libexec,$d/*.service $d/*.timer))
-SCRIPTS := $(filter-out $(UNITS),$(wildcard libexec/*))
+BACKUP_MODULES := $(wildcard libexec/site_backup/*.py)
+SCRIPTS := $(filter-out $(UNITS) libexec/site_backup,$(wildcard libexec/*))
 ALERT_RULES := cli/metrics/quorate-alerts.yml
 ANSIBLE_FILES = $(shell cd ansible && find * -type f ! -name '*.pyc' ! -name '*~')
 # The manual, and the files to which it links.
@@ -312,6 +313,7 @@ install: all $(BUILT_PAGES) ## install into DESTDIR=, PREFIX=/usr and OCFDIR=/us
 	$(call install_to,755,$(SBINDIR),$(FENCES:%=$(B)/fence/%))
 	$(Q)$(foreach f,$(FENCES),$(foreach n,$($f_ALSO),ln -sf $f $(DESTDIR)$(SBINDIR)/$n; )):
 	$(call install_to,755,$(LIBEXECDIR),$(DAEMONS:%=$(B)/libexec/%) $(SCRIPTS))
+	$(call install_to,644,$(LIBEXECDIR)/site_backup,$(BACKUP_MODULES))
 	$(Q)$(foreach t,$(TOOLS),ln -sf ../libexec/quorate/$t $(DESTDIR)$(SBINDIR)/$t; ):
 	$(call install_to,644,$(MANDIR)/man7,$(filter %.7,$(BUILT_PAGES)))
 	$(call install_to,644,$(MANDIR)/man8,$(filter %.8,$(BUILT_PAGES)))
@@ -329,6 +331,7 @@ uninstall: ## remove the installed files
 	$(Q)find $(addprefix $(DESTDIR)$(MANUALDIR)/,docs ansible tests) -type d -empty -delete 2>/dev/null || :
 	$(Q)rm -f $(ANSIBLE_FILES:%=$(DESTDIR)$(ANSIBLEDIR)/%)
 	$(Q)find $(DESTDIR)$(dir $(ANSIBLEDIR)) -type d -empty -delete 2>/dev/null || :
+	$(Q)rm -rf $(DESTDIR)$(LIBEXECDIR)/site_backup
 	$(Q)rm -f $(DESTDIR)$(TMPFILESDIR)/quorate.conf $(DESTDIR)$(DTDDIR)/resource-agent.dtd $(AGENTS:%=$(DESTDIR)$(AGENTDIR)/%) \
 		$(FENCE_NAMES:%=$(DESTDIR)$(SBINDIR)/%) $(DAEMONS:%=$(DESTDIR)$(LIBEXECDIR)/%) $(SCRIPTS:libexec/%=$(DESTDIR)$(LIBEXECDIR)/%) \
 		$(TOOLS:%=$(DESTDIR)$(SBINDIR)/%) $(DESTDIR)$(NEEDRESTARTDIR)/quorate.conf $(DESTDIR)$(FIREWALLDDIR)/quorate.xml \

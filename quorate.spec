@@ -46,6 +46,7 @@ Suggests:       ipvsadm
 Suggests:       mariadb-server
 Suggests:       nginx
 Suggests:       openssl
+Suggests:       restic
 Suggests:       stunnel
 
 %description

@@ -11,6 +11,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "cli/cluster/backup.h"
 #include "cli/cluster/cib_load.h"
 #include "cli/cluster/program.h"
 #include "cli/fencing/fencing.h"
@@ -183,6 +184,25 @@ static void metrics_collect_certificate(struct metrics_collector *m)
 		       "Whether the site's certificate expires soon, or has expired.");
 }
 
+static void metrics_collect_backup(struct metrics_collector *m)
+{
+	struct backup_state backup;
+
+	if (!m->cluster_state.root || !m->cib.root)
+		return;
+	backup = backup_state_read(&m->cib, time(NULL));
+	if (!backup.is_configured)
+		return;
+	exposition_add(m->metric_families, "backup_failed", NULL,
+		       backup.has_failed || *backup.expiry_error,
+		       "Whether the last backup has failed, or expired ones cannot be removed.");
+	exposition_add(m->metric_families, "backup_overdue", NULL, backup.is_overdue,
+		       "Whether a scheduled backup has not completed in time.");
+	if (backup.completed)
+		exposition_add(m->metric_families, "backup_completed_timestamp_seconds", NULL,
+			       (double)backup.completed, "When the last complete backup ended.");
+}
+
 /*
  * Replaces the file atomically and makes it world-readable, because the textfile collector runs as
  * another user. The collector ignores the temporary file, whose name does not end in ".prom".
@@ -240,6 +260,7 @@ static int metrics_run(const struct command_line *line)
 		metrics_collect_agent(&m, agent);
 	metrics_collect_failover(&m);
 	metrics_collect_certificate(&m);
+	metrics_collect_backup(&m);
 	exposition_print(m.metric_families, &text);
 	json_decref(m.metric_families);
 	json_decref(m.daemon_statuses);

@@ -98,6 +98,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The site's certificate on {{ $labels.instance }} has expired; run quorate check"
+      - alert: QuorateBackupFailed
+        expr: max without (instance) (quorate_backup_failed) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of the site has failed; run quorate status"
+      - alert: QuorateBackupOverdue
+        expr: max without (instance) (quorate_backup_overdue) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A scheduled backup of the site has not completed in time; run quorate status"
 
       - alert: QuorateMysqlPrimaryStalled
         expr: quorate_mysql_waiting_commits > 0 and changes(quorate_mysql_transactions_total[1m]) == 0

@@ -6,10 +6,12 @@
 #include <stdarg.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 
 #include "base/buf.h"
 #include "base/num.h"
 #include "cli/check/writers.h"
+#include "cli/cluster/backup.h"
 #include "cli/cluster/writers.h"
 #include "cli/daemons.h"
 #include "cli/fencing/devices.h"
@@ -516,6 +518,15 @@ static void add_certificate_notice(const struct certificate *certificate,
 			   certificate->state != CERTIFICATE_EXPIRED, "%s", text.data);
 }
 
+static void add_backup_notice(const struct cib *cib, struct status_summary *summary)
+{
+	const struct backup_state backup = backup_state_read(cib, time(NULL));
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (backup_describe_problem(&backup, &text))
+		add_notice(summary, BACKUP_NOTICE_SUBJECT, false, "%s", text.data);
+}
+
 /* A failure stays in the history, so it counts as a current problem only while its target is unclean. */
 static void add_fencing_notices(const struct status_input *input, struct status_summary *summary)
 {
@@ -814,6 +825,7 @@ json_t *summary_make(const struct status_input *input)
 	CIB_EACH_PRIMITIVE(primitive, input->cib)
 		add_rejected_params_notices(primitive, &summary);
 	add_certificate_notice(&input->certificate, &summary);
+	add_backup_notice(input->cib, &summary);
 	add_fencing_notices(input, &summary);
 	add_dual_primary_notices(input, &summary);
 	add_failcount_and_ping_notices(input->cib, state, &summary);

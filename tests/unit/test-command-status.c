@@ -279,10 +279,25 @@ static const struct nagios_case {
 	{NULL, NULL, 3, "UNKNOWN - Corosync hangs | readable=0;"},
 };
 
+/* Loads a healthy cluster, in whose status `to` replaces `from` unless that is NULL. */
+static void load_cluster(const char *from, const char *to, struct cluster_state *state,
+			 struct cib *cib, json_t **ret_statuses)
+{
+	AUTO_BUF struct buf monitor = BUF_INIT, configuration = BUF_INIT, daemons = BUF_INIT;
+
+	planted_read("status.xml", NULL, &monitor);
+	planted_read("sound.xml", NULL, &configuration);
+	planted_read("status.json", NULL, &daemons);
+	assert_true(replace(&daemons, "dead", "alive"));
+	assert_true(!from || replace(&monitor, from, to) || replace(&daemons, from, to));
+	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, state), 0);
+	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, cib), 0);
+	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, ret_statuses), 0);
+}
+
 static void expect_nagios(const struct nagios_case *c, enum certificate_state certificate)
 {
-	AUTO_BUF struct buf monitor = BUF_INIT, configuration = BUF_INIT, daemons = BUF_INIT,
-			    line = BUF_INIT;
+	AUTO_BUF struct buf line = BUF_INIT;
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *json = NULL;
@@ -290,15 +305,7 @@ static void expect_nagios(const struct nagios_case *c, enum certificate_state ce
 	struct status_input input = {
 		.state = &state, .cib = &cib, .certificate = {certificate, 1700000000}};
 
-	planted_read("status.xml", NULL, &monitor);
-	planted_read("sound.xml", NULL, &configuration);
-	planted_read("status.json", NULL, &daemons);
-	assert_true(replace(&daemons, "dead", "alive"));
-	assert_true(!c->from || replace(&monitor, c->from, c->to) ||
-		    replace(&daemons, c->from, c->to));
-	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
-	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
-	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &json), 0);
+	load_cluster(c->from, c->to, &state, &cib, &json);
 	state.stale_reason = c->from ? NULL : "Corosync hangs";
 	input.daemon_statuses = json;
 	summary = summary_make(&input);
@@ -329,6 +336,47 @@ static void test_certificate_is_a_warning_until_it_has_expired(void **state)
 		      CERTIFICATE_EXPIRED);
 }
 
+/* Takes pairs of a name without its prefix and a value. Without `problem`, the cluster must be healthy. */
+static void expect_backup_status(const char *const properties[], const char *problem)
+{
+	AUTO_BUF struct buf line = BUF_INIT;
+	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
+	AUTO_CIB struct cib cib = CIB_INIT;
+	AUTO_JSON json_t *json = NULL;
+	AUTO_JSON json_t *summary = NULL;
+	struct status_input input = {.state = &state, .cib = &cib};
+
+	load_cluster(NULL, NULL, &state, &cib, &json);
+	for (; *properties; properties += 2) {
+		AUTO_BUF struct buf name = BUF_INIT;
+
+		buf_addf(&name, "quorate-backup-%s", properties[0]);
+		cib_set_option(&cib, name.data, properties[1]);
+	}
+	input.daemon_statuses = json;
+	summary = summary_make(&input);
+	assert_int_equal(json_get_bool(summary, "healthy"), !problem);
+	if (nagios_print(&input, summary, &line) != (problem ? NAGIOS_WARNING : NAGIOS_OK) ||
+	    !strstr(line.data, problem ?: "OK"))
+		fail_msg("expected '%s': %s", problem ?: "OK", line.data);
+}
+
+#define PROPERTIES(...) ((const char *const[]){"version", "1", __VA_ARGS__, NULL})
+
+static void test_failed_or_overdue_backup_is_a_problem(void **state)
+{
+	expect_backup_status(PROPERTIES("deadline", "99999999999", "failed", "0"), NULL);
+	expect_backup_status(PROPERTIES("deadline", "0", "completed", "1700000000"), NULL);
+	expect_backup_status(PROPERTIES("deadline", "1700000000"),
+			     "site backup: overdue; no backup has completed yet");
+	expect_backup_status(
+		PROPERTIES("completed", "1700000000", "failed", "1700000001", "failed-node", "n2",
+			   "error", "disk full"),
+		"failed on n2: disk full; the last complete backup is from 2023-11-14 22:13:20Z");
+	expect_backup_status(PROPERTIES("expiry-error", "locked"),
+			     "cannot remove expired backups: locked");
+}
+
 static void test_long_nagios_reason_is_truncated(void **state)
 {
 	AUTO_BUF struct buf reason = BUF_INIT, line = BUF_INIT;
@@ -353,6 +401,7 @@ int main(void)
 		cmocka_unit_test(test_old_watcher_is_noted_but_healthy),
 		cmocka_unit_test(test_prints_status_in_nagios_format),
 		cmocka_unit_test(test_certificate_is_a_warning_until_it_has_expired),
+		cmocka_unit_test(test_failed_or_overdue_backup_is_a_problem),
 		cmocka_unit_test(test_long_nagios_reason_is_truncated),
 	};
 

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/cluster/backup.h"
+
+#include <limits.h>
+#include <time.h>
+
+#include "base/num.h"
+#include "cli/memory.h"
+
+static long long recorded_time(const struct cib *cib, const char *name)
+{
+	long long seconds;
+
+	return num_parse(cib_option(cib, name) ?: "", 0, LLONG_MAX, &seconds) ? 0 : seconds;
+}
+
+struct backup_state backup_state_read(const struct cib *cib, long long now)
+{
+	const long long deadline = recorded_time(cib, "quorate-backup-deadline");
+
+	return (struct backup_state){
+		.is_configured = cib_option(cib, "quorate-backup-version"),
+		.has_failed = recorded_time(cib, "quorate-backup-failed"),
+		.is_overdue = deadline && now > deadline,
+		.completed = recorded_time(cib, "quorate-backup-completed"),
+		.deadline = deadline,
+		.failed_node = cib_option(cib, "quorate-backup-failed-node") ?: "",
+		.error = cib_option(cib, "quorate-backup-error") ?: "",
+		.expiry_error = cib_option(cib, "quorate-backup-expiry-error") ?: "",
+	};
+}
+
+static void append_last_completion(const struct backup_state *backup, struct buf *text)
+{
+	const time_t completed = (time_t)backup->completed;
+	struct tm tm = {0};
+	char date[32];
+
+	if (completed && gmtime_r(&completed, &tm) &&
+	    strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &tm))
+		buf_addf(text, "the last complete backup is from %s; ", date);
+	else
+		buf_adds(text, "no backup has completed yet; ");
+}
+
+const char *backup_describe_problem(const struct backup_state *backup, struct buf *text)
+{
+	if (!backup->is_overdue && !backup->has_failed && !*backup->expiry_error)
+		return NULL;
+	if (backup->is_overdue)
+		buf_adds(text, "overdue; ");
+	if (backup->has_failed)
+		buf_addf(text, "failed on %s: %s; ", backup->failed_node, backup->error);
+	if (*backup->expiry_error)
+		buf_addf(text, "cannot remove expired backups: %s; ", backup->expiry_error);
+	append_last_completion(backup, text);
+	buf_adds(text, "see journalctl -u quorate-backup");
+	return buf_text_or_exit(text);
+}

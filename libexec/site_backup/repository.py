@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: BSD-3-Clause
+"""The backups in a restic repository.
+
+restic also stores a snapshot whose input was cut off. A backup therefore consists of parts, each a snapshot, and of a manifest
+that names them and is stored last. Only a manifest makes a backup complete, and only manifests count for the retention.
+"""
+
+import calendar
+import json
+import os
+import subprocess
+import time
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence
+
+from .programs import Failure, Program
+from .settings import Settings
+
+MANIFEST_VERSION = 1
+MANIFEST_FILE = "manifest.json"
+MANIFEST_PART = "manifest"
+BACKUP_TAG = "quorate-backup="
+PART_TAG = "quorate-part="
+ID_TIME_FORMAT = "%Y%m%d-%H%M%S"
+HOST = "quorate"  # for all nodes, so that restic regards their snapshots as one series
+CACHE = "/var/cache/quorate-backup"
+CONNECT_SECONDS = 300
+ORPHAN_SECONDS = 24 * 3600  # longer than a backup may run
+UNREADABLE_FILES = 3  # an exit status of restic
+
+Json = Dict[str, Any]
+
+
+def make_backup_id(node: str) -> str:
+    return f"{time.strftime(ID_TIME_FORMAT, time.gmtime())}-{node}"
+
+
+class Snapshot(NamedTuple):
+    id: str
+    backup: str
+    part: str
+
+    @property
+    def started(self) -> int:
+        return calendar.timegm(time.strptime("-".join(self.backup.split("-")[:2]), ID_TIME_FORMAT))
+
+
+def json_lines(text: str) -> List[Json]:
+    return [json.loads(line) for line in text.splitlines() if line.startswith("{") and line.endswith("}")]
+
+
+def saved_snapshot(output: str) -> str:
+    for message in json_lines(output):
+        if message.get("snapshot_id"):
+            return str(message["snapshot_id"])
+    raise Failure("restic has not reported a snapshot")
+
+
+def only_vanished_files(errors: str, directory: str) -> bool:
+    """Returns whether restic has missed nothing but files that were deleted while it ran."""
+    items = [message.get("item") for message in json_lines(errors) if message.get("message_type") == "error"]
+    return bool(items) and all(item and not os.path.lexists(os.path.join(directory, item)) for item in items)
+
+
+class Repository:
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith("RESTIC_")}
+        self.environment = {**inherited, "RESTIC_CACHE_DIR": CACHE, **settings.environment,
+                            "RESTIC_REPOSITORY": settings.repository, "RESTIC_PASSWORD": settings.password}
+
+    def start(self, *arguments: str, **options: Any) -> Program:
+        return Program(["restic", "--quiet", *arguments], env=self.environment, stdout=subprocess.PIPE, **options)
+
+    def run(self, *arguments: str, seconds: Optional[float] = CONNECT_SECONDS) -> str:
+        with self.start(*arguments) as restic:
+            return restic.read(seconds)
+
+    def create(self) -> bool:
+        """Returns whether it did not exist. restic never initializes a repository twice."""
+        try:
+            self.run("--no-lock", "cat", "config")
+            return False
+        except Failure as unreadable:
+            try:
+                self.run("init")
+            except Failure as failure:
+                raise Failure(f"cannot open the repository: {unreadable}\ncannot create it either: {failure}") from failure
+        return True
+
+    def remove_stale_locks(self) -> None:
+        self.run("unlock")
+
+    def snapshots(self) -> List[Snapshot]:
+        """Returns those of site-backup, oldest backup first. Reading takes no lock, so that none can prevent a restore."""
+        found = []
+        for snapshot in json.loads(self.run("--no-lock", "snapshots", "--json")) or []:
+            values = [tag[len(prefix):] for prefix in (BACKUP_TAG, PART_TAG) for tag in snapshot.get("tags") or []
+                      if tag.startswith(prefix)]
+            if len(values) == 2:
+                found.append(Snapshot(snapshot["id"], *values))
+        return sorted(found, key=lambda snapshot: snapshot.backup)
+
+    def backups(self) -> List[Snapshot]:
+        """Returns the manifests, oldest first."""
+        return [snapshot for snapshot in self.snapshots() if snapshot.part == MANIFEST_PART]
+
+    def read_manifest(self, backup: Snapshot) -> Json:
+        manifest: Json = json.loads(self.run("--no-lock", "dump", backup.id, "/" + MANIFEST_FILE))
+        if manifest["version"] > MANIFEST_VERSION:
+            raise Failure(f"cannot read the backup {backup.backup}: it was made by a later release of Quorate")
+        return manifest
+
+    def start_reading(self, snapshot: str, name: str) -> Program:
+        return self.start("--no-lock", "dump", snapshot, "/" + name)
+
+    def extract(self, snapshot: str, directory: str) -> None:
+        self.run("--no-lock", "restore", snapshot, "--target", directory, seconds=None)
+
+    def expire(self) -> None:
+        """Applies the retention, and removes the parts that belong to no complete backup."""
+        settings = self.settings
+        if not settings.keep_days:
+            return
+        self.remove_stale_locks()
+        self.run("forget", "--tag", PART_TAG + MANIFEST_PART, "--group-by", "", "--keep-within", f"{settings.keep_days}d",
+                 "--keep-weekly", str(settings.keep_weeks), "--keep-monthly", str(settings.keep_months), seconds=None)
+        snapshots = self.snapshots()
+        complete = {snapshot.backup for snapshot in snapshots if snapshot.part == MANIFEST_PART}
+        orphans = [snapshot.id for snapshot in snapshots
+                   if snapshot.backup not in complete and snapshot.started < time.time() - ORPHAN_SECONDS]
+        if orphans:
+            self.run("forget", "--prune", *orphans, seconds=None)
+
+
+class NewBackup:
+    """Stores the parts of one backup. The functions that store one return its snapshot."""
+
+    def __init__(self, repository: Repository, node: str) -> None:
+        self.repository = repository
+        self.id = make_backup_id(node)
+        self.latest = {snapshot.part: snapshot.id for snapshot in repository.snapshots()}
+        self.parts: List[str] = []
+
+    def start_part(self, part: str, *arguments: str, **options: Any) -> Program:
+        self.parts.append(part)
+        return self.repository.start("backup", "--json", "--host", HOST, "--tag", BACKUP_TAG + self.id, "--tag", PART_TAG + part,
+                                     *arguments, **options)
+
+    def start_stream(self, part: str, name: str) -> Program:
+        return self.start_part(part, "--stdin", "--stdin-filename", name, stdin=subprocess.PIPE)
+
+    def store_files(self, part: str, directory: str, arguments: Sequence[str], may_vanish: bool) -> str:
+        parent = ["--parent", self.latest[part]] if part in self.latest else []
+        with self.start_part(part, *parent, *arguments, cwd=directory) as restic:
+            output = restic.read(None, accepted=(0, UNREADABLE_FILES))
+            if restic.process.returncode and not (may_vanish and only_vanished_files(restic.errors(), directory)):
+                raise restic.failure()
+        return saved_snapshot(output)
+
+    def complete(self, manifest: Json) -> None:
+        stored = {snapshot.part for snapshot in self.repository.snapshots() if snapshot.backup == self.id}
+        if not stored.issuperset(self.parts):
+            raise Failure("a part of this backup has disappeared from the repository")
+        with self.start_stream(MANIFEST_PART, MANIFEST_FILE) as restic:
+            restic.read(CONNECT_SECONDS, json.dumps({"version": MANIFEST_VERSION, "id": self.id, **manifest}).encode())
