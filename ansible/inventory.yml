@@ -34,3 +34,7 @@ quorate:
     quorate_https: true
     # quorate_certificate: "{{ lookup('file', inventory_dir ~ '/site.crt') }}"
     # quorate_certificate_key: "{{ lookup('file', inventory_dir ~ '/site.key') }}"
+
+    # Daily backups to another machine; see docs/operations/backup-and-restore.md.
+    # quorate_backup_repository: sftp:backup@backup.example:site
+    # quorate_backup_password: "{{ lookup('file', inventory_dir ~ '/backup.secret') }}"

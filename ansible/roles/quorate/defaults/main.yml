@@ -34,6 +34,16 @@ quorate_certificate_key: ""
 
 quorate_alerts: {}
 
+quorate_backup_repository: ""
+quorate_backup_password: ""
+quorate_backup_settings: {}
+quorate_backup_enabled: true
+quorate_restore_backup: ""
+quorate_restore_before: ""
+quorate_restore_packages: []
+quorate_restore_paths: []
+quorate_restore_again: false
+
 quorate_check_ignore: []
 quorate_timeout: 600
 quorate_reboot: true

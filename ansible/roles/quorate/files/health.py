@@ -12,7 +12,8 @@ from typing import Any, Callable, Dict, List
 CLOCK_SECONDS = 60
 # An expired certificate makes no step unsafe, and site.yml renews or reports it only in a healthy cluster.
 CERTIFICATE_RULE = "certificate-expired"
-CERTIFICATE_NOTICE = "TLS certificate"
+# The same holds for a failed backup, whose settings site.yml corrects.
+TOLERATED_NOTICES = {"TLS certificate", "site backup"}
 
 
 def run(*command: str) -> "subprocess.CompletedProcess[str]":
@@ -26,16 +27,16 @@ def unsynchronized(status: Dict[str, Any]) -> List[str]:
             for resource in status[section] for copy in resource.get(copies) or [] if copy["in_sync"] is False]
 
 
-def only_certificate_is_unhealthy(status: Dict[str, Any]) -> bool:
+def has_only_tolerated_problems(status: Dict[str, Any]) -> bool:
     sections = [value for value in status.values() if isinstance(value, list)] + [status["fencing"]["devices"]]
     unhealthy = [item.get("subject") for section in sections for item in section if not item["well"]]
-    return bool(status["quorum"]) and unhealthy == [CERTIFICATE_NOTICE]
+    return bool(status["quorum"] and unhealthy) and TOLERATED_NOTICES.issuperset(unhealthy)
 
 
 def status_problems() -> List[str]:
     idle = run("crm_resource", "--wait", "--timeout", "10s")
     status = run("quorate", "status", "--json")
-    tolerable = status.returncode == 1 and only_certificate_is_unhealthy(json.loads(status.stdout))
+    tolerable = status.returncode == 1 and has_only_tolerated_problems(json.loads(status.stdout))
     if status.returncode != 0 and not tolerable:
         return ["quorate status reports a problem", status.stderr + run("quorate", "status").stdout, run("quorate", "why").stdout]
     if idle.returncode != 0:

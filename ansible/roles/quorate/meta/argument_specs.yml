@@ -65,6 +65,36 @@ argument_specs:
         type: str
         description: The private key of that certificate, as PEM text.
 
+      quorate_backup_repository:
+        type: str
+        description: The restic repository for scheduled backups, on another machine.
+      quorate_backup_password:
+        type: raw
+        description: The password of that repository.
+      quorate_backup_settings:
+        type: raw
+        description: Mapping of further lines of /etc/quorate/backup.conf, such as the schedule, the retention and credentials.
+      quorate_backup_enabled:
+        type: raw
+        default: true
+        description: Boolean. Whether the cluster makes backups.
+      quorate_restore_backup:
+        type: str
+        description: For restore.yml. The name of a backup; the latest by default.
+      quorate_restore_before:
+        type: raw
+        description: For restore.yml. Recover the database to just before this time.
+      quorate_restore_packages:
+        type: list
+        description: For restore.yml. The application's packages.
+      quorate_restore_paths:
+        type: list
+        description: For restore.yml. The application's configuration below /etc.
+      quorate_restore_again:
+        type: raw
+        default: false
+        description: Boolean. Whether restore.yml deletes the data of an unfinished restore.
+
       quorate_package_dir:
         type: str
         description: A directory with Quorate's packages, absolute or relative to the inventory. By default, the nodes' repositories.

@@ -18,6 +18,10 @@
   ansible.builtin.import_tasks: inspect.yml
   tags: always
 
+- name: Check the backup settings
+  ansible.builtin.import_tasks: check_backup.yml
+  tags: always
+
 - name: Check sbd
   ansible.builtin.import_tasks: check_sbd.yml
   tags: always
@@ -66,6 +70,10 @@
     - name: Apply the recipes
       ansible.builtin.include_tasks: recipes.yml
       when: not ansible_check_mode or (quorate_leader.member and not hostvars[quorate_leader.host].quorate_missing)
+
+    - name: Complete a restore
+      ansible.builtin.include_tasks: restored_resources.yml
+      when: quorate_restored_cib in quorate_restore_files.stdout_lines
 
     - name: Say what --check could not compare
       ansible.builtin.set_fact:
@@ -141,6 +149,13 @@
   ansible.builtin.import_tasks: alerts.yml
   when: quorate_alerts is truthy
   tags: [alerts, cluster]
+
+- name: Set up the backups
+  when: quorate_backup_repository is truthy
+  tags: cluster
+  block:
+    - name: Schedule the backups
+      ansible.builtin.include_tasks: backup.yml
 
 - name: Report the differences
   ansible.builtin.import_tasks: differences.yml

@@ -10,6 +10,7 @@
       - "{{ 'openssl' if 'nginx' in quorate_needs and quorate_wants_https | bool else [] }}"
       - "{{ 'rsync' if 'content' in quorate_needs else [] }}"
       - "{{ ['certbot', 'rsync'] if 'acme' in quorate_recipes else [] }}"
+      - "{{ 'restic' if quorate_backup_repository else [] }}"
       - "{{ quorate_platform.database if quorate_prepare_database | bool else [] }}"
   ansible.builtin.set_fact:
     quorate_missing: "{{ wanted | flatten | reject('in', quorate_installed_packages) | list }}"

@@ -39,6 +39,10 @@ quorate_known_recipes:
 quorate_needs: "{{ quorate_recipes | map('extract', quorate_known_recipes, 'needs') | flatten }}"
 quorate_wants_https: "{{ quorate_https | bool or quorate_certificate is truthy or 'acme' in quorate_recipes }}"
 quorate_certificate_program: /usr/libexec/quorate/site-certificate
+quorate_backup_program: /usr/libexec/quorate/site-backup
+quorate_restore_marker: /var/lib/quorate/restore-unfinished
+quorate_restored_cib: /var/lib/quorate/restored-cib.xml
+quorate_restore_directory: /var/backups/quorate-restored
 
 # Commands instead of modules: ansible.builtin has none for zypper, and apt's cannot run with --check on a blank node.
 quorate_apt: >-
