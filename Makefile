@@ -120,7 +120,7 @@ UNITS := $(wildcard $(foreach d,cli/alert cli/metrics libexec,$d/*.service $d/*.
 BACKUP_MODULES := $(wildcard libexec/site_backup/*.py)
 SCRIPTS := $(filter-out $(UNITS) libexec/site_backup,$(wildcard libexec/*))
 ALERT_RULES := cli/metrics/quorate-alerts.yml
-ANSIBLE_FILES = $(shell cd ansible && find * -type f ! -name '*.pyc' ! -name '*~')
+ANSIBLE_FILES = $(shell cd ansible && find -L * -type f ! -name '*.pyc' ! -name '*~')
 # The manual, and the files to which it links.
 MANUAL_FILES = $(wildcard *.md) LICENSE $(shell find -L docs -type f ! -name '*~') \
 	$(wildcard ansible/inventory.yml ansible/inventories/*.yml tests/README*.md tests/cluster/site/README.md)
@@ -297,6 +297,14 @@ recipes: ## link the scripts and settings of a new recipe from the Ansible role 
 	$(Q)set -e; for d in $(notdir $(patsubst %/,%,$(wildcard $(ROLE_RECIPES)/*/))); do mkdir -p docs/recipes/$$d; \
 		for f in $(ROLE_RECIPES)/shared-steps.sh $(ROLE_RECIPES)/$$d/*; do \
 			[ -L docs/recipes/$$d/$${f##*/} ] || ln -s ../../../$$f docs/recipes/$$d/; done; done
+
+# A role finds modules only in its own directory, and a collection only in plugins/. ansible-galaxy 2.14 would install a link
+# to a directory as an empty one.
+.PHONY: ansible-plugins
+ansible-plugins: ## link the Ansible role's modules into the collection
+	$(Q)rm -rf ansible/plugins && mkdir -p ansible/plugins/modules ansible/plugins/module_utils
+	$(Q)cd ansible/plugins/modules && ln -s ../../roles/quorate/library/*.py .
+	$(Q)cd ansible/plugins/module_utils && ln -s ../../roles/quorate/module_utils/*.py .
 
 .PHONY: format
 format: ## format all C files with clang-format

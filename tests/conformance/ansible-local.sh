@@ -14,7 +14,8 @@ sandbox_overlay /usr/sbin && sandbox_overlay /etc && mount -t tmpfs tmpfs /var/l
 cp -P "$BUILD"/fence/fence_{cloud,digitalocean,quorate_redfish} /usr/sbin/
 rm -rf /etc/{quorate,apache2,corosync/*,systemd/system/*.wants}
 
-role=$TOP/ansible/roles/quorate
+# shellcheck source-path=SCRIPTDIR source=ansible-modules.sh
+. "$TOP/tests/conformance/ansible-modules.sh"
 state=$WORK/cloud scratch=$WORK/scratch
 mkdir "$scratch" /etc/quorate
 # shellcheck source-path=SCRIPTDIR source=../lab/cloud/emulator.sh

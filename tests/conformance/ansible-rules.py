@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Tests the rules of the Ansible role's preflight.py, which is in the directory given, on described sites."""
+"""Tests the rules of the Ansible role's module quorate_preflight on described sites. The argument is the role's directory."""
 
-import importlib
-import json
 import re
 import sys
 import tempfile
 from pathlib import Path
 from typing import Any, Callable, Dict, List, Optional
 
-sys.path.insert(0, sys.argv[1])
-preflight = importlib.import_module("preflight")
+from ansible_module import load
+
+preflight = load(sys.argv[1], "quorate_preflight")
 
 RECIPES = {
     "web-cluster": {"needs": ["nginx", "content", "database"], "required": ["address", "visitors", "host", "database"]},
@@ -27,7 +26,7 @@ def blank_node(number: int) -> Any:
              "database_nodes": [], "database_server": "", "has_databases": False, "has_nginx_site": False}
     survey = {"addresses": [state["address"]], "networks": ["192.0.2.0/24", "2001:db8::/64"], "managed": {}, "owners": {},
               "listeners": [], "ports_at_boot": {}, "ipvs": True, "synchronized": True, "sent": 100, "time": 102, "seconds": 1}
-    return preflight.Node(state=state, survey=survey, logins={"rc": 0, "stdout": "[]"}, received=103, distribution="Debian",
+    return preflight.Node(state=state, survey=survey, logins={"error": "", "attempts": []}, received=103, distribution="Debian",
                           package_patterns=[], is_supported=True, variables=[], problems=[], invalid_secrets=[], invalid_parameters=[])
 
 
@@ -39,7 +38,7 @@ def new_site(**recipe: Any) -> Any:
                 "site_names": [], "has_certificate": False, "has_certificate_key": False, "data_is_replicated": False, "check_ignore": []}
     return preflight.Site(nodes=[blank_node(1), blank_node(2)], leader_host="n1", settings=settings, known_recipes=RECIPES,
                           address_settings=["address", "visitors", "database"], sources=[], packages_installed=False,
-                          valid_variables=["quorate_" + name for name in VARIABLES])
+                          role=Path(sys.argv[1]), valid_variables=["quorate_" + name for name in VARIABLES])
 
 
 def changed(change: Callable[[Any], object], site: Any = None) -> Any:
@@ -139,7 +138,7 @@ def test_variables() -> None:
 def test_logins() -> None:
     def login(outcome: str, new: bool = False, changes: Optional[List[str]] = None) -> Any:
         result = {"agent": "fence_test", "target": "n1", "message": "HTTP 401", "outcome": outcome, "new": new, "changes": changes or []}
-        return changed(lambda site: site.nodes[1].logins.update(stdout=json.dumps([result])))
+        return changed(lambda site: site.nodes[1].logins.update(attempts=[result]))
 
     expect("a new device that fails is refused", login("failed", new=True), "^n2: fence-device-failed: .* of n1: HTTP 401")
     expect("a device that fails without a change is a warning", login("failed"), warning="HTTP 401")

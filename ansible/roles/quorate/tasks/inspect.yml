@@ -3,16 +3,13 @@
 # Describes the nodes in facts. Changes nothing.
 ---
 - name: Read the state of the node
-  ansible.builtin.script:
-    cmd: node_state.py
-    executable: "{{ quorate_python }}"
+  quorate_node_info:
+    record_file: "{{ quorate_record_file }}"
   register: quorate_state
-  changed_when: false
-  check_mode: false
 
 - name: Determine the name and address of the node
   vars:
-    state: "{{ quorate_state.stdout_lines | last | from_json }}"
+    state: "{{ quorate_state.state }}"
     node_name: "{{ state.name or quorate_node_name | default(inventory_hostname) }}"
     own: "{{ ansible_facts.all_ipv4_addresses | default([]) + ansible_facts.all_ipv6_addresses | default([]) }}"
     preferred: ["{{ state.address }}", "{{ ansible_host }}", "{{ ansible_facts.default_ipv4.address | default('') }}"]
@@ -23,8 +20,8 @@
       ssh_address: "{{ ansible_host if ansible_host in own else '' }}"
       fence_port: "{{ quorate_fence_port | default(node_name) }}"
   ansible.builtin.set_fact:
-    quorate_node: "{{ state | dict2items | rejectattr('key', 'eq', 'packages') | list | items2dict | combine(identity) }}"
-    quorate_installed_packages: "{{ state.packages }}"
+    quorate_node: "{{ state | combine(identity) }}"
+    quorate_installed_packages: "{{ quorate_state.packages }}"
 
 # Facts instead of variables, which Ansible would evaluate again in every task that uses them.
 - name: List the nodes

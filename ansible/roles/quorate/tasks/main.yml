@@ -22,13 +22,16 @@
   ansible.builtin.import_tasks: check_backup.yml
   tags: always
 
-- name: Check sbd
-  ansible.builtin.import_tasks: check_sbd.yml
+- name: Check sbd and the quorum device
   tags: always
+  block:
+    - name: Check sbd
+      ansible.builtin.include_tasks: check_sbd.yml
+      when: quorate_sbd | bool or quorate_node.runs_sbd or quorate_quorum_device is truthy
 
-- name: Check the quorum device
-  ansible.builtin.import_tasks: check_quorum_device.yml
-  tags: always
+    - name: Check the quorum device
+      ansible.builtin.include_tasks: check_quorum_device.yml
+      when: quorate_quorum_device is truthy or quorate_nodes | map(attribute='corosync.has_quorum_device', default=false) is any
 
 - name: Stop if the checks find a problem
   ansible.builtin.import_tasks: check.yml

@@ -12,11 +12,9 @@
 
 # The status is healthy with a service that is pinned to this node, but the standby would stop it.
 - name: Stop unless other nodes could take over the services of this one
-  ansible.builtin.script:
-    cmd: health.py --leaving 10
-    executable: "{{ quorate_python }}"
-  changed_when: false
-  check_mode: false
+  quorate_health:
+    require: takeover
+    timeout: 10
 
 - name: Find Quorate's packages and refresh the package lists
   ansible.builtin.include_tasks: fetch_packages.yml
@@ -40,15 +38,13 @@
       when: quorate_package_dir is truthy and ansible_facts.os_family == 'Debian'
 
     - name: Read the node's address
-      ansible.builtin.script:
-        cmd: node_state.py
-        executable: "{{ quorate_python }}"
+      quorate_node_info:
+        record_file: "{{ quorate_record_file }}"
       register: quorate_state
-      changed_when: false
 
     - name: Stop if this is the last web server in service
       ansible.builtin.script:
-        cmd: drain check {{ (quorate_state.stdout_lines | last | from_json).address | quote }}
+        cmd: drain check {{ quorate_state.state.address | quote }}
       delegate_to: "{{ item }}"
       loop: "{{ groups[quorate_group] | reject('eq', inventory_hostname) | list }}"
       changed_when: false
@@ -71,7 +67,7 @@
     # The node's own load balancer stops with it.
     - name: Drain the node's web server
       ansible.builtin.script:
-        cmd: drain begin {{ (quorate_state.stdout_lines | last | from_json).address | quote }}
+        cmd: drain begin {{ quorate_state.state.address | quote }}
       delegate_to: "{{ item }}"
       loop: "{{ groups[quorate_group] | reject('eq', inventory_hostname) | list }}"
       register: quorate_drain
@@ -84,10 +80,9 @@
     - name: Continue only if the other nodes can run the services
       block:
         - name: Wait until the services run elsewhere
-          ansible.builtin.script:
-            cmd: health.py --degraded 30
-            executable: "{{ quorate_python }}"
-          changed_when: false
+          quorate_health:
+            require: serving
+            timeout: 30
       rescue:
         - name: End the standby
           ansible.builtin.command: crm_standby --delete

@@ -3,25 +3,17 @@
 # What the recipes' pages require on each node. Paths and accounts come from the parameters of the planned resources.
 ---
 - name: Check that the nodes have the programs that the change configures
-  ansible.builtin.include_tasks: programs.yml
-
-- name: Install the secrets
   vars:
-    generated: >-
-      {{ [quorate_plan.secrets_file, quorate_plan.replication_passwd_file] | select | list
-         + ['/etc/quorate/db-'] | product(quorate_databases, ['.secret']) | map('join') | list }}
-  block:
-    - name: List the other secrets of the inventory
-      ansible.builtin.set_fact:
-        quorate_given_secrets: "{{ quorate_encoded_secrets | reject('in', generated) | list }}"
+    https_programs: "{{ [quorate_certificate_program] if quorate_wants_https | bool and 'nginx' in quorate_needs else [] }}"
+    unseen_programs: "{{ (quorate_plan.programs + https_programs) | reject('in', quorate_state.files) | unique | list }}"
+  ansible.builtin.include_tasks: programs.yml
+  when: unseen_programs | length > 0 and not (ansible_check_mode and 'quorate' in quorate_missing)
 
-    - name: Distribute the secrets of the recipes
-      ansible.builtin.include_tasks: secret.yml
-      vars:
-        quorate_secret:
-          path: "{{ item }}"
-          prefix: "{{ 'quorate:' if item == quorate_plan.secrets_file else '' }}"
-      loop: "{{ generated }}"
+- name: Distribute the secrets of the recipes
+  ansible.builtin.include_tasks: shared_secrets.yml
+  vars:
+    quorate_shared_secrets: "{{ quorate_recipe_secrets }}"
+  when: quorate_recipe_secrets | length > 0
 
 - name: Prepare the load balancer
   ansible.builtin.include_tasks: balancer.yml
@@ -43,30 +35,18 @@
   vars:
     drop_ins:
       # systemctl must not start a second server on the data that the cluster's server uses.
-      - {need: database, unit: mariadb, content: "[Unit]\nAssertPathExists=!/run/quorate/mysql-db.state\n"}
+      - need: database
+        path: /etc/systemd/system/mariadb.service.d/quorate.conf
+        content: "[Unit]\nAssertPathExists=!/run/quorate/mysql-db.state\n"
       # systemd restarts a crashed server sooner than Pacemaker would notice it.
-      - {need: nginx, unit: nginx, content: "[Service]\nRestart=on-abnormal\n"}
+      - need: nginx
+        path: /etc/systemd/system/nginx.service.d/quorate.conf
+        content: "[Service]\nRestart=on-abnormal\n"
     needed: "{{ drop_ins | selectattr('need', 'in', quorate_needs) | list }}"
-  when: not (ansible_check_mode and quorate_missing)
-  block:
-    - name: Create the directories of the drop-ins
-      ansible.builtin.file:
-        path: /etc/systemd/system/{{ item.unit }}.service.d
-        state: directory
-        mode: "0755"
-      loop: "{{ needed }}"
-      loop_control:
-        label: "{{ item.unit }}"
-
-    - name: Write the drop-ins
-      ansible.builtin.copy:
-        dest: /etc/systemd/system/{{ item.unit }}.service.d/quorate.conf
-        content: "{{ item.content }}"
-        mode: "0644"
-      loop: "{{ needed }}"
-      loop_control:
-        label: "{{ item.unit }}"
-      notify: Reload systemd
+  quorate_files:
+    texts: "{{ needed | items2dict(key_name='path', value_name='content') }}"
+  notify: Reload systemd
+  when: needed | length > 0 and not (ansible_check_mode and quorate_missing)
 
 - name: Apply the drop-ins
   ansible.builtin.meta: flush_handlers

@@ -21,9 +21,35 @@
     quorate_install: "{{ quorate_missing }}"
   when: quorate_missing | length > 0
 
+# Debian's package starts pcsd, which uses about 500 MB. The playbooks do not need it, and nobody can log in before it is set up.
+- name: Disable an unused pcsd on a new node
+  when:
+    - not quorate_node.member and not quorate_node.pcsd_is_set_up
+    - quorate_members | selectattr('runs_pcsd') | list == []
+    - "'pcs' in quorate_installed_packages + ([] if ansible_check_mode else quorate_missing)"
+  block:
+    # pcsd-ruby can ignore SIGTERM, which would delay the run by 90 s and leave a failed unit.
+    - name: Stop pcsd # noqa: command-instead-of-module
+      ansible.builtin.shell: |
+        systemctl is-active pcsd pcsd-ruby
+        systemctl kill --signal=KILL pcsd pcsd-ruby
+        systemctl stop pcsd pcsd-ruby
+        systemctl reset-failed pcsd pcsd-ruby
+        ! systemctl is-active --quiet pcsd pcsd-ruby
+      register: quorate_pcsd
+      changed_when: "'active' in quorate_pcsd.stdout_lines"
+
+    - name: Keep pcsd from starting at boot
+      ansible.builtin.systemd:
+        name: "{{ item }}"
+        enabled: false
+      loop: [pcsd, pcsd-ruby]
+
 - name: Provide a stock fence agent
   ansible.builtin.include_tasks: fence_package.yml
-  when: ansible_facts.os_family == 'Debian' and quorate_fence_agent | length > 0 and not ansible_check_mode
+  when:
+    - ansible_facts.os_family == 'Debian' and quorate_fence_agent | length > 0 and not ansible_check_mode
+    - ('/usr/sbin/' ~ quorate_fence_agent) not in quorate_state.files
 
 - name: Synchronize the clock
   ansible.builtin.systemd:

@@ -3,13 +3,6 @@
 # Gives nginx and the application the site's names, addresses and certificate. The server block belongs to the
 # administrator, and includes /etc/quorate/nginx.conf.
 ---
-- name: Find out whether the site is served with TLS
-  ansible.builtin.command: grep --quiet --no-messages ^ssl_certificate /etc/quorate/nginx.conf
-  register: quorate_served_tls
-  changed_when: false
-  failed_when: false
-  check_mode: false
-
 - name: Describe the site
   vars:
     planned: "{{ quorate_plan.parameters }}"
@@ -18,7 +11,7 @@
     public: "{{ ['visitors', 'addresses', 'address'] | select('in', planned) | map('extract', planned) | list }}"
     writer_names: "{{ ['database', 'writer'] | select('in', planned) | list }}"
     writers: "{{ (writer_names | reject('in', quorate_plan.abandoned) | list or writer_names) | map('extract', planned) | list }}"
-    served_tls: "{{ 0 in ansible_play_batch | map('extract', hostvars, ['quorate_served_tls', 'rc']) | list }}"
+    served_tls: "{{ quorate_nodes | map(attribute='serves_tls') is any }}"
   ansible.builtin.set_fact:
     quorate_site_hosts: >-
       {{ ([balancer.get('check_host')] + quorate_site_names | default([], true)
@@ -46,6 +39,7 @@
   ansible.builtin.command:
     argv: [install, --directory, /etc/quorate]
     creates: /etc/quorate
+  when: "'/etc/quorate' not in quorate_state.files"
 
 - name: Install the certificate
   ansible.builtin.include_tasks: certificate.yml
@@ -74,12 +68,12 @@
     argv: [cp, -p, /etc/quorate/nginx.conf, /etc/quorate/nginx.conf.accepted]
     creates: /etc/quorate/nginx.conf.accepted
     removes: /etc/quorate/nginx.conf
+  when: "'/etc/quorate/nginx.conf.accepted' not in quorate_state.files"
 
 - name: Write the site's settings for nginx
-  ansible.builtin.template:
-    src: nginx.conf.j2
-    dest: /etc/quorate/nginx.conf
-    mode: "0644"
+  quorate_files:
+    texts:
+      /etc/quorate/nginx.conf: "{{ lookup('template', 'nginx.conf.j2') }}"
 
 - name: Apply the site's settings
   ansible.builtin.script: load-nginx-conf
@@ -91,18 +85,16 @@
   vars:
     quorate_site_proxies: >-
       {{ ([quorate_site_source] + quorate_site_web_servers + quorate_nodes | map(attribute='address') | list) | unique | list }}
-  ansible.builtin.template:
-    src: nginx-nodes.conf.j2
-    dest: /etc/quorate/nginx-nodes.conf
-    mode: "0644"
+  quorate_files:
+    texts:
+      /etc/quorate/nginx-nodes.conf: "{{ lookup('template', 'nginx-nodes.conf.j2') }}"
   when: quorate_site_source | length > 0
   notify: Reload nginx
 
 - name: Write the site's settings for the application
-  ansible.builtin.template:
-    src: site.ini.j2
-    dest: /etc/quorate/site.ini
-    mode: "0644"
+  quorate_files:
+    texts:
+      /etc/quorate/site.ini: "{{ lookup('template', 'site.ini.j2') }}"
 
 - name: Inspect the site's server block
   ansible.builtin.script:

@@ -94,7 +94,6 @@ quorate_package_cache: /var/cache/quorate-packages/
 quorate_record_file: /var/lib/quorate/ansible.json
 # The parameters of a fence device that are not part of its login. floatip shares the login, but accepts none of these.
 quorate_fence_only: ^(pcmk_.*|power_.*|.*_timeout|method|delay|priority_delay|missing_as_off|verbose.*|debug.*)$
-quorate_python: "{{ ansible_facts.python.executable }}"
 quorate_retries: "{{ quorate_timeout | int // 5 }}"
 
 # inspect.yml sets quorate_node, quorate_nodes, quorate_members and quorate_leader.
@@ -122,6 +121,13 @@ quorate_has_single_fence_package: >-
 
 quorate_settings_file: "{{ quorate_platform.option_dir }}/91-quorate-settings.cnf"
 quorate_settings_text: "{{ lookup('template', 'database_settings.cnf.j2') if quorate_database_settings else '' }}"
+
+# The secrets that the role generates, each with the prefix of its content. recipes.yml sets quorate_plan.
+quorate_recipe_secrets: >-
+  {{ dict(([quorate_plan.replication_passwd_file] | select | list
+           + ['/etc/quorate/db-'] | product(quorate_databases, ['.secret']) | map('join') | list) | product([''])
+          | list + [quorate_plan.secrets_file] | select | product(['quorate:']) | list) }}
+quorate_given_secrets: "{{ quorate_encoded_secrets | reject('in', quorate_recipe_secrets) | list }}"
 
 # A server that the cluster already runs is never touched.
 quorate_prepare_database: >-

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""The input and the findings of preflight.py."""
+"""The input and the findings of the module quorate_preflight."""
 
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Dict, List
 
-ROLE = Path(__file__).resolve().parent.parent
 INVENTORY = "inventory"
 
 
@@ -21,10 +20,10 @@ class Finding:
 
 @dataclass
 class Node:
-    state: Dict[str, Any]  # from node_state.py, with the names and the address from inspect.yml
-    survey: Dict[str, Any]  # from survey.py
-    logins: Dict[str, Any]  # the exit status and output of try_logins.py
-    received: float  # the controller's time after survey.py had finished
+    state: Dict[str, Any]  # from quorate_node_info, with the names and the address from inspect.yml
+    survey: Dict[str, Any]  # from quorate_survey
+    logins: Dict[str, Any]  # the attempts of quorate_logins, or its error
+    received: float  # the controller's time after quorate_survey had finished
     distribution: str
     package_patterns: List[str]  # the files that Quorate's missing packages would be installed from
     is_supported: bool
@@ -40,6 +39,7 @@ class Node:
 
 @dataclass
 class Site:
+    role: Path
     nodes: List[Node]
     leader_host: str
     settings: Dict[str, Any]  # the role's variables, without the prefix and without secrets

@@ -1,28 +1,36 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Prints the state of this node as one line of JSON, without secrets. Changes nothing. Runs on Python 3.6."""
+"""The module quorate_node_info. Runs on Python 3.6."""
 
+import glob
 import hashlib
 import json
 import os
 import re
 import shutil
-import subprocess
 from pathlib import Path
 from typing import Any, Dict, List, Optional
 from xml.etree import ElementTree
 
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.quorate_commands import output
+
+DOCUMENTATION = """
+module: quorate_node_info
+short_description: Describe a node
+description:
+  - Returns the node's C(state), its installed C(packages), and the role's C(record), without secrets. Changes nothing.
+  - C(files) lists Quorate's programs and settings and the fence agents, which saves later tasks from looking for them.
+options:
+  record_file: {description: The file that quorate_record writes., type: path, required: true}
+"""
+
 COROSYNC_CONF = Path("/etc/corosync/corosync.conf")
 AUTHKEY = Path("/etc/corosync/authkey")
 CIB = Path("/var/lib/pacemaker/cib/cib.xml")
+NGINX_SETTINGS = Path("/etc/quorate/nginx.conf")
+LISTED_FILES = ("/usr/libexec/quorate/*", "/usr/sbin/fence_*", "/etc/quorate", "/etc/quorate/*")
 TIME_SERVICES = ("chrony", "chronyd", "ntp", "ntpd", "ntpsec", "openntpd", "systemd-timesyncd")
-
-
-def output(*command: str) -> str:
-    """Returns the command's output, or an empty string if it is not installed or fails."""
-    try:
-        return subprocess.check_output(command, stderr=subprocess.DEVNULL, timeout=120).decode(errors="replace").strip()
-    except (FileNotFoundError, subprocess.CalledProcessError):
-        return ""
 
 
 def any_active(*units: str) -> bool:
@@ -133,13 +141,28 @@ def unprotected_networks() -> List[str]:
                              output("systemd-analyze", "cat-config", "systemd/network/" + name))]
 
 
-def main() -> None:
+def pcsd_is_set_up() -> bool:
+    """Returns whether the administrator has given hacluster a password, or has run `pcs host auth` here."""
+    has_password = re.match(r"hacluster:[^!*:]", output("getent", "shadow", "hacluster"))
+    return bool(has_password) or os.path.exists("/var/lib/pcsd/known-hosts")
+
+
+def read_record(path: Path) -> Any:
+    """Returns the text of a damaged record, which quorate_configuration refuses."""
+    text = path.read_text("utf-8", "replace").strip() if path.exists() else ""
+    try:
+        return json.loads(text or "{}")
+    except ValueError:
+        return text
+
+
+def node_state() -> Dict[str, Any]:
     live = output("cibadmin", "--query", "--scope", "configuration")
     has_resources = "<primitive" in live or (CIB.exists() and b"<primitive" in CIB.read_bytes())
     corosync = corosync_state(has_resources)
     member = has_resources or bool(corosync and (live or CIB.exists()))
     name = output("crm_node", "--name") if member and live else ""
-    print(json.dumps({
+    return {
         "corosync": corosync,
         "member": member,
         "has_resources": has_resources,
@@ -151,11 +174,21 @@ def main() -> None:
         "has_databases": has_databases(),
         "skips_name_resolve": skips_name_resolve(),
         "has_nginx_site": has_nginx_site(),
-        "packages": installed_packages(),
+        "serves_tls": NGINX_SETTINGS.exists() and bool(re.search(b"(?m)^ssl_certificate", NGINX_SETTINGS.read_bytes())),
         "time_service": any_active(*TIME_SERVICES),
         "firewalld": any_active("firewalld"),
+        "runs_sbd": any_active("sbd"),
+        "runs_pcsd": any_active("pcsd"),
+        "pcsd_is_set_up": pcsd_is_set_up(),
         "unprotected_networks": unprotected_networks(),
-    }))
+    }
+
+
+def main() -> None:
+    module = AnsibleModule(supports_check_mode=True, argument_spec={"record_file": {"type": "path", "required": True}})
+    module.exit_json(changed=False, state=node_state(), packages=installed_packages(),
+                     files=sorted(path for pattern in LISTED_FILES for path in glob.glob(pattern)),
+                     record=read_record(Path(module.params["record_file"])))
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import ipaddress
 import re
 from typing import Dict, Iterator, List, Tuple, Union
 
-from preflight_model import INVENTORY, Finding, Site
+from .quorate_preflight_model import INVENTORY, Finding, Site
 
 Interface = Union[ipaddress.IPv4Interface, ipaddress.IPv6Interface]
 
@@ -55,7 +55,7 @@ def is_host_address(interface: Interface, networks: List[str]) -> bool:
 
 
 def check_owner(site: Site, label: str, address: str) -> Iterator[Finding]:
-    # A recipe names a resource after its setting, or `addresses`. plan.py refuses to move an address between those.
+    # A recipe names a resource after its setting, or `addresses`. quorate_configuration refuses to move an address between those.
     own_resources = ["addresses"] + site.address_settings
     resource = site.leader.survey["managed"].get(address)
     if resource:

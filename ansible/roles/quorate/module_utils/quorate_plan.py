@@ -1,25 +1,16 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Runs the recipes in DIRECTORY on an empty CIB, and compares the result with the cluster.
+"""Merges the CIBs that the recipes create into a copy of the cluster's, and refuses conflicts. Runs on Python 3.6."""
 
-Writes the change to DIRECTORY/patch.xml, and describes it and the remaining differences in one line of JSON, without
-secrets. The change never removes a resource. The optional DIRECTORY/history.json contains the `record` that the
-previous run printed, and the resources and agents of all `recipes`. Runs on Python 3.6.
-"""
-
-import argparse
 import copy
-import json
 import re
-import sys
 from pathlib import Path
 from typing import Any, Dict, List, Set
-from xml.etree import ElementTree
 from xml.etree.ElementTree import Element
 
-from cib_items import (Entry, Item, agent, append_copy, is_login, is_secret, items, pairs, primitives, remove_primitive,
-                       resources, section, services)
-from comparison import FENCING_SWITCHES, RECONFIGURE, Comparison, Report, shown
-from recipe_scripts import configuration_of, run, run_script, save
+from .quorate_cib import (Entry, Item, agent, append_copy, is_login, is_secret, items, pairs, primitives, remove_primitive,
+                          resources, section, services)
+from .quorate_comparison import FENCING_SWITCHES, RECONFIGURE, Comparison, Report, shown
+from .quorate_recipe_scripts import PlanError, Recipe
 
 RECORD_VERSION = 1
 # The parameters that the role needs to prepare the nodes, by resource.
@@ -52,11 +43,11 @@ def can_replace_agent(old: Element, new: Element) -> bool:
 class Plan:
     """`cib` starts as the cluster's configuration, and receives the changes."""
 
-    def __init__(self, live: Element, recipes: Dict[str, Element], script: str, reconfigure: bool) -> None:
+    def __init__(self, live: Element, recipes: Dict[str, Element], tool: str, reconfigure: bool) -> None:
         self.live = live
         self.cib = copy.deepcopy(live)
         self.recipes = recipes
-        self.script = script
+        self.tool = tool
         self.reconfigure = reconfigure
         self.report = Report()
         self.recipe_of: Dict[str, str] = {}
@@ -66,7 +57,8 @@ class Plan:
                 self.postpone_optional(wanted)
             for name in primitives(wanted):
                 if self.recipe_of.setdefault(name, recipe) != recipe and name in services(wanted):
-                    sys.exit(f"recipes {self.recipe_of[name]} and {recipe} cannot be combined: both define the resource {name}")
+                    raise PlanError(
+                        f"recipes {self.recipe_of[name]} and {recipe} cannot be combined: both define the resource {name}")
 
     def postpone_optional(self, wanted: Element) -> None:
         """Removes from a deployed recipe the optional resources that the cluster lacks, and reports them."""
@@ -80,7 +72,7 @@ class Plan:
         """Returns the commands that remove these primitives, each before those that were created earlier."""
         commands = []
         for name in (name for name in reversed(list(primitives(self.live))) if name in names):
-            if self.script == "crm.sh":
+            if self.tool == "crm":
                 commands += [f"crm --wait resource stop {name}", f"crm configure delete {name}"]
             else:
                 commands.append(f"pcs {'resource' if name in services(self.live) else 'stonith'} delete {name}")
@@ -88,8 +80,9 @@ class Plan:
 
     def refuse(self, reason: str, obstacles: List[str]) -> None:
         abandoned = [name for name in self.abandoned if name in services(self.live)]
-        sys.exit(f"{reason}. The role never removes a resource. To continue, run this on one node, which stops these services "
-                 f"and keeps their data: {self.removal(obstacles + abandoned)}; then {RECONFIGURE}")
+        raise PlanError(
+            f"{reason}. The role never removes a resource. To continue, run this on one node, which stops these services "
+            f"and keeps their data: {self.removal(obstacles + abandoned)}; then {RECONFIGURE}")
 
     def find_abandoned(self, record: Dict[str, Any], known: Dict[str, Dict[str, str]]) -> None:
         """Without a record, a recipe counts as deployed if the cluster contains all of its resources."""
@@ -125,7 +118,7 @@ class Plan:
             reason = f"recipe {recipe}: the cluster has its resources {', '.join(shared)}, but not {', '.join(absent)}"
             if self.abandoned.keys() & services(self.live).keys():
                 self.refuse(reason, [])
-            sys.exit(f"{reason}. To create those, {RECONFIGURE}")
+            raise PlanError(f"{reason}. To create those, {RECONFIGURE}")
         return bool(moved)
 
     def create(self, wanted: Element) -> None:
@@ -135,7 +128,7 @@ class Plan:
             if not present:
                 append_copy(self.cib, section(section(self.cib, "configuration"), "resources"), resource)
                 for name in {resource.attrib["id"], *members} - resources(self.cib).keys():
-                    sys.exit(f"cannot create the resource {name}: the cluster uses this id for something else")
+                    raise PlanError(f"cannot create the resource {name}: the cluster uses this id for something else")
             elif present != members:
                 self.refuse(f"the group {resource.get('id')} lacks some of its members {', '.join(members)}", present)
 
@@ -189,7 +182,8 @@ class Plan:
                 for address in (addresses(primitive) - old.get(name, set())) & old[holder]:
                     reason = f"cannot give {address} to the resource {name}: the resource {holder} holds it"
                     if holder in self.recipe_of:
-                        sys.exit(f"{reason}. First change only the address of {holder}, to an unused one, and {RECONFIGURE}")
+                        raise PlanError(
+                            f"{reason}. First change only the address of {holder}, to an unused one, and {RECONFIGURE}")
                     self.refuse(reason, [holder])
 
     def require_fencing(self) -> None:
@@ -197,9 +191,9 @@ class Plan:
         has_device = len(primitives(self.cib)) > len(services(self.cib)) or options.get("have-watchdog") == "true"
         enables_fencing = any(name in change for name in FENCING_SWITCHES for change in self.report.changes)
         if not has_device and (self.created() or enables_fencing):
-            sys.exit("the recipes need fencing, and the cluster has no fence device: set quorate_fence_agent")
+            raise PlanError("the recipes need fencing, and the cluster has no fence device: set quorate_fence_agent")
 
-    def exported(self, directory: Path) -> Dict[str, Any]:
+    def exported(self, recipes: Dict[str, Recipe]) -> Dict[str, Any]:
         """Returns the parameters as they are after the change, and the load balancer's file.
 
         They include the resources of abandoned recipes, whose addresses the site uses until those resources are removed.
@@ -209,62 +203,12 @@ class Plan:
                       for name, primitive in services(self.cib).items() if name in self.recipe_of or name in self.abandoned}
         result: Dict[str, Any] = {key: parameters.get(name, {}).get(key, "") if name in self.recipe_of else ""
                                   for name in EXPORTED for key in EXPORTED[name]}
-        script = directory / self.recipe_of.get("balancer", "") / "balancer.sh"
-        wanted = present = run_script(script) if script.exists() and result["config"] else ""
+        balancer = recipes.get(self.recipe_of.get("balancer", ""))
+        wanted = present = ""
+        if balancer and "balancer.sh" in balancer.files and result["config"]:
+            wanted = present = balancer.run("balancer.sh")
         # A new node gets the file that the others use.
         if wanted and not self.reconfigure and Path(result["config"]).exists():
             present = Path(result["config"]).read_text("utf-8")
         return {**result, "parameters": parameters, "abandoned": sorted(self.abandoned),
                 "balancer_conf": present, "balancer_wanted": wanted}
-
-    def write_patch(self, directory: Path) -> None:
-        result = run("crm_diff", "--no-version", "--original", save(self.live, directory / "old.xml"),
-                     "--new", save(self.cib, directory / "new.xml"))
-        if result.returncode != 1:
-            sys.exit(f"crm_diff failed with status {result.returncode}")
-        (directory / "patch.xml").write_text(result.stdout, "utf-8")
-
-
-def read_configuration() -> Element:
-    result = run("cibadmin", "--query")
-    if result.returncode != 0:
-        sys.exit(f"cannot read the CIB: {result.stdout}")
-    cib = ElementTree.fromstring(result.stdout)
-    for status in cib.iterfind("status"):
-        status.clear()
-    return cib
-
-
-def read_history(path: Path) -> Dict[str, Any]:
-    try:
-        history: Dict[str, Any] = json.loads(path.read_text("utf-8")) if path.exists() else {"record": {}, "recipes": {}}
-        if not history["record"] or history["record"]["version"] == RECORD_VERSION:
-            return history
-        reason = "a later release of the role has written it"
-    except (ValueError, TypeError, KeyError):
-        reason = "it is damaged"
-    sys.exit(f"cannot read /var/lib/quorate/ansible.json: {reason}. To continue without it, remove it on every node")
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--reconfigure", action="store_true", help="apply every difference that is safe to apply")
-    parser.add_argument("directory", type=Path)
-    parser.add_argument("script", choices=("pcs.sh", "crm.sh"))
-    parser.add_argument("recipes", nargs="*")
-    arguments = parser.parse_args()
-    directory = arguments.directory
-
-    history = read_history(directory / "history.json")
-    live = read_configuration()
-    recipes = {recipe: configuration_of(directory / recipe / arguments.script, live) for recipe in arguments.recipes}
-    plan = Plan(live, recipes, arguments.script, arguments.reconfigure)
-    plan.find_abandoned(history["record"], history["recipes"])
-    record = plan.compare(history["record"])
-    if plan.report.changes:
-        plan.write_patch(directory)
-    print(json.dumps({**plan.exported(directory), **vars(plan.report), "created": plan.created(), "record": record}))
-
-
-if __name__ == "__main__":
-    main()

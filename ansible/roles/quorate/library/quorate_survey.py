@@ -1,14 +1,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Prints this node's addresses, ports, kernel support and clock as one line of JSON, for preflight.py.
+"""The module quorate_survey. Runs on Python 3.6."""
 
-Changes nothing. Runs on Python 3.6.
-"""
-
-import argparse
 import ctypes
 import glob
 import ipaddress
-import json
 import os
 import re
 import select
@@ -19,6 +14,18 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, Dict, List, Set, Tuple, Union
 from xml.etree import ElementTree
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: quorate_survey
+short_description: Survey a node's addresses, ports, kernel support and clock
+description: [Returns C(survey) for quorate_preflight. Changes nothing.]
+options:
+  sent: {description: The controller's time before it ran this module., type: float, required: true}
+  clock_wait: {description: Seconds to wait for the clock to be synchronized., type: float, default: 0}
+  addresses: {description: The virtual IPs to probe., type: list, elements: str, default: []}
+"""
 
 Address = Union[ipaddress.IPv4Address, ipaddress.IPv6Address]
 # A server's configuration files, the directive that names a port, and the ports without that directive.
@@ -70,7 +77,7 @@ def connected_networks() -> Dict[str, str]:
 
 
 def parse_addresses(text: str) -> List[Address]:
-    """Returns the valid addresses in a list. preflight.py reports the others."""
+    """Returns the valid addresses in a list. quorate_preflight reports the others."""
     addresses = []
     for word in re.split(r"[\s,]+", text):
         try:
@@ -192,13 +199,14 @@ def clock_is_synchronized(wait_seconds: float) -> bool:
 
 def main() -> None:
     started = time.monotonic()
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--sent", type=float, required=True, help="the controller's time before it ran this program")
-    parser.add_argument("--clock-wait", type=float, default=0, help="seconds to wait for the clock to be synchronized")
-    parser.add_argument("--addresses", default="", help="the virtual IPs to probe")
-    arguments = parser.parse_args()
+    module = AnsibleModule(supports_check_mode=True, argument_spec={
+        "sent": {"type": "float", "required": True},
+        "clock_wait": {"type": "float", "default": 0},
+        "addresses": {"type": "list", "elements": "str", "default": []},
+    })
     networks, managed = connected_networks(), managed_addresses()
-    unmanaged = [address for address in parse_addresses(arguments.addresses) if str(address) not in managed]
+    wanted = parse_addresses(" ".join(module.params["addresses"]))
+    unmanaged = [address for address in wanted if str(address) not in managed]
     survey = {
         "addresses": [text.partition("/")[0] for _, text in local_addresses()],
         "networks": list(networks),
@@ -207,9 +215,10 @@ def main() -> None:
         "listeners": listeners(),
         "ports_at_boot": ports_at_boot(),
         "ipvs": has_ipvs(),
-        "synchronized": clock_is_synchronized(arguments.clock_wait),
+        "synchronized": clock_is_synchronized(module.params["clock_wait"]),
     }
-    print(json.dumps({**survey, "sent": arguments.sent, "seconds": time.monotonic() - started, "time": time.time()}))
+    times = {"sent": module.params["sent"], "seconds": time.monotonic() - started, "time": time.time()}
+    module.exit_json(changed=False, survey={**survey, **times})
 
 
 if __name__ == "__main__":

@@ -1,12 +1,29 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Waits until the cluster is healthy as seen from this node, or exits with its problems. Runs on Python 3.6."""
+"""The module quorate_health. Runs on Python 3.6."""
 
-import argparse
 import json
 import subprocess
-import sys
 import time
 from typing import Any, Callable, Dict, List
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: quorate_health
+short_description: Wait until the cluster is healthy
+description: [Fails with the problems that this node still sees after the timeout. Changes nothing.]
+options:
+  require:
+    description:
+      - C(healthy) requires a clean quorate status and quorate check, and that all copies are in sync.
+      - C(serving) requires only that every service runs.
+      - C(takeover) requires only that other nodes could take over the services of this one.
+    type: str
+    choices: [healthy, serving, takeover]
+    default: healthy
+  timeout: {description: Seconds to wait., type: float, required: true}
+  ignore: {description: Rules of quorate check to accept., type: list, elements: str, default: []}
+"""
 
 # Of the findings, only an unsynchronized clock resolves itself.
 CLOCK_SECONDS = 60
@@ -86,36 +103,44 @@ def findings(ignored: List[str]) -> List[str]:
     return [describe(finding) for finding in json.loads(check.stdout)["findings"] if finding["rule"] not in ignored]
 
 
-def wait_for_none(query: Callable[[], List[str]], seconds: float, transient: str = "") -> None:
-    """Exits if problems remain after that time, or as soon as one does not start with `transient`."""
+def wait_for_none(query: Callable[[], List[str]], seconds: float, transient: str = "") -> List[str]:
+    """Returns the problems that remain after that time, or as soon as one does not start with `transient`."""
     deadline = time.monotonic() + seconds
     while True:
         problems = query()
-        if not problems:
-            return
-        if time.monotonic() >= deadline or not all(problem.startswith(transient) for problem in problems):
-            sys.exit("\n".join(["The cluster is not healthy:"] + problems))
+        if not problems or time.monotonic() >= deadline or not all(problem.startswith(transient) for problem in problems):
+            return problems
         time.sleep(3)
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--degraded", action="store_true", help="require only that every service runs")
-    parser.add_argument("--leaving", action="store_true", help="require only that other nodes could take over")
-    parser.add_argument("seconds", type=float)
-    parser.add_argument("ignored", nargs="*", help="rules of quorate check")
-    arguments = parser.parse_args()
-    if arguments.leaving:
-        wait_for_none(services_bound_to_this_node, arguments.seconds)
-        return
-    if arguments.degraded:
-        wait_for_none(stopped_services, arguments.seconds)
-        return
+def wait_until_healthy(seconds: float, ignored: List[str]) -> List[str]:
     # A finding can mean that a resource will never start. Others appear only while the resources run.
     for _ in range(2):
         run("crm_resource", "--wait", "--timeout", "30s")
-        wait_for_none(lambda: findings(arguments.ignored + [CERTIFICATE_RULE]), min(arguments.seconds, CLOCK_SECONDS), "clock")
-        wait_for_none(status_problems, arguments.seconds)
+        problems = (wait_for_none(lambda: findings(ignored + [CERTIFICATE_RULE]), min(seconds, CLOCK_SECONDS), "clock")
+                    or wait_for_none(status_problems, seconds))
+        if problems:
+            return problems
+    return []
+
+
+def main() -> None:
+    module = AnsibleModule(supports_check_mode=True, argument_spec={
+        "require": {"type": "str", "choices": ["healthy", "serving", "takeover"], "default": "healthy"},
+        "timeout": {"type": "float", "required": True},
+        "ignore": {"type": "list", "elements": "str", "default": []},
+    })
+    require, seconds = module.params["require"], module.params["timeout"]
+    try:
+        if require == "healthy":
+            problems = wait_until_healthy(seconds, module.params["ignore"])
+        else:
+            problems = wait_for_none(stopped_services if require == "serving" else services_bound_to_this_node, seconds)
+    except FileNotFoundError as error:
+        problems = [f"{error.filename} is not installed"]
+    if problems:
+        module.fail_json(msg="\n".join(["The cluster is not healthy:"] + problems))
+    module.exit_json(changed=False)
 
 
 if __name__ == "__main__":

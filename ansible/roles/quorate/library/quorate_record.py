@@ -1,42 +1,54 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Prints, as one line of JSON, where this node differs from the inventory in ways that the role does not change.
+"""The module quorate_record. Runs on Python 3.6."""
 
-The argument is the inventory's side, as JSON in base64. Unless its `check` is set, also stores the record of what the role
-has set up. Runs on Python 3.6.
-"""
-
-import base64
 import difflib
 import json
 import os
 import re
 import shlex
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any, Dict, Iterator, List
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.quorate_commands import output
+
+DOCUMENTATION = """
+module: quorate_record
+short_description: Record what the role has set up, and compare a node with the inventory
+description:
+  - Stores the record. Returns C(differences), the lines about differences that the role does not change.
+options:
+  record: {description: The record of the CIB from quorate_configuration., type: dict, required: true}
+  record_file: {description: Where to store it., type: path, required: true}
+  host: {description: The node's name in the inventory., type: str, required: true}
+  member: {description: Whether to compare Corosync's settings., type: bool, default: false}
+  name: {description: The node's wanted name., type: str, default: ""}
+  address: {description: Its wanted address., type: str, default: ""}
+  cluster_name: {description: The cluster's wanted name., type: str, default: ""}
+  totem: {description: The wanted totem settings., type: dict, default: {}}
+  package_files: {description: The names of the offered package files., type: list, elements: str, default: []}
+  packages: {description: The extra packages., type: list, elements: str, default: []}
+  databases: {description: The applications' databases., type: list, elements: str, default: []}
+  secrets: {description: The paths of the inventory's secrets., type: list, elements: str, default: []}
+  generated: {description: The paths of the recipes' secrets., type: list, elements: str, default: []}
+  balancer_path: {description: The load balancer's file., type: str, default: ""}
+  balancer_text: {description: Its wanted text., type: str, default: ""}
+"""
 
 # The keys that the role or pcs writes for other reasons than quorate_totem.
 OTHER_TOTEM_KEYS = r"version|cluster_name|cluster_uuid|config_version|transport|ip_version|crypto_.*|secauth|key.*|interface\..*"
 RESTART = "stop Pacemaker and Corosync on all nodes, {}, and start them again"
 
 
-def output(*command: str) -> str:
-    """Returns the command's output, or an empty string if it is not installed or fails."""
-    try:
-        return subprocess.check_output(command, stderr=subprocess.DEVNULL, timeout=120).decode(errors="replace").strip()
-    except (FileNotFoundError, subprocess.CalledProcessError):
-        return ""
-
-
 def line(subject: str, old: str, new: str, how: str) -> str:
     return f"{subject}: {old} in the cluster, {new} in the inventory. To apply: {how}"
 
 
-def corosync(wanted: Dict[str, Any]) -> Iterator[str]:
+def corosync(module: Any, wanted: Dict[str, Any]) -> Iterator[str]:
     totem = dict(re.findall(r"(?m)^totem\.(\S+) \(\w+\) = (.*)$", output("corosync-cmapctl", "totem.")))
     if not totem:
-        sys.exit("cannot read Corosync's settings: corosync-cmapctl failed")
+        module.fail_json(msg="cannot read Corosync's settings: corosync-cmapctl failed")
     if totem.get("cluster_name") != str(wanted["cluster_name"]):
         yield line("quorate_cluster_name", totem.get("cluster_name", "not set"), wanted["cluster_name"],
                    RESTART.format("change cluster_name in /etc/corosync/corosync.conf on each"))
@@ -107,24 +119,34 @@ def store(record: Dict[str, Any], path: Path) -> None:
 
 
 def main() -> None:
-    wanted = json.loads(base64.b64decode(sys.argv[1]).decode())
+    text, texts = {"type": "str", "default": ""}, {"type": "list", "elements": "str", "default": []}
+    module = AnsibleModule(supports_check_mode=True, argument_spec={
+        "record": {"type": "dict", "required": True},
+        "record_file": {"type": "path", "required": True},
+        "host": {"type": "str", "required": True},
+        "member": {"type": "bool", "default": False},
+        "totem": {"type": "dict", "default": {}},
+        **{name: dict(text) for name in ("name", "address", "cluster_name", "balancer_path", "balancer_text")},
+        **{name: dict(texts) for name in ("package_files", "packages", "databases", "secrets", "generated")},
+    })
+    wanted = module.params
     record_file = Path(wanted["record_file"])
     record = json.loads(record_file.read_text()) if record_file.exists() else {}
     secrets = [path for path in record.get("secrets", []) if path not in wanted["secrets"] and os.path.exists(path)]
     packages = [name for name in record.get("packages", []) if name not in wanted["packages"] and is_installed(name)]
     new_record = {**wanted["record"], "secrets": sorted(secrets + wanted["secrets"]),
                   "packages": sorted(packages + wanted["packages"])}
-    if new_record != record and not wanted["check"]:
+    if new_record != record and not module.check_mode:
         store(new_record, record_file)
 
-    lines: List[str] = list(corosync(wanted)) if wanted["member"] else []
+    lines: List[str] = list(corosync(module, wanted)) if wanted["member"] else []
     lines += [*package_versions(wanted), *databases(wanted), *balancer_file(wanted)]
     lines += [line(f"{path} of quorate_secrets", "present", "absent",
                    f"once nothing uses the file, rm {shlex.quote(path)} on every node")
               for path in secrets if path not in wanted["generated"]]
     lines += [line(f"{name} of quorate_extra_packages", "installed", "absent",
                    "once nothing uses the package, remove it on every node") for name in packages]
-    print(json.dumps(lines))
+    module.exit_json(changed=new_record != record, differences=lines)
 
 
 if __name__ == "__main__":

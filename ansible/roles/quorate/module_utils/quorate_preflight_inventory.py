@@ -9,7 +9,7 @@ import re
 from pathlib import Path
 from typing import Iterable, Iterator, List, Set
 
-from preflight_model import INVENTORY, ROLE, Finding, Site
+from .quorate_preflight_model import INVENTORY, Finding, Site
 
 PREFIX = "quorate_"
 MISSPELLING_SIMILARITY = 0.8
@@ -24,10 +24,10 @@ def similarity(first: str, second: str) -> float:
     return 1 if same_words else difflib.SequenceMatcher(None, first, second).ratio()
 
 
-def internal_variables() -> Set[str]:
+def internal_variables(role: Path) -> Set[str]:
     """Returns the names that the role defines, which are still set when it runs again in the same playbook."""
-    names = set(re.findall(r"(?m)^(quorate_\w+):", (ROLE / "vars/main.yml").read_text("utf-8")))
-    for path in [*ROLE.glob("tasks/*.yml"), *ROLE.glob("handlers/*.yml")]:
+    names = set(re.findall(r"(?m)^(quorate_\w+):", (role / "vars/main.yml").read_text("utf-8")))
+    for path in [*role.glob("tasks/*.yml"), *role.glob("handlers/*.yml")]:
         text = path.read_text("utf-8")
         names.update(re.findall(r"register: (\w+)", text))
         for _, block in re.findall(r"(?m)^( *)ansible\.builtin\.set_fact:.*\n((?:\1 +.*\n)+)", text):
@@ -55,7 +55,7 @@ def referenced_variables(sources: List[str]) -> Set[str]:
 def check_variable_names(site: Site) -> Iterator[Finding]:
     """A name that another variable uses is the administrator's own. Any other one may belong to another playbook, so
     it stops the run only if it resembles one of the role's."""
-    accepted = set(site.valid_variables) | internal_variables() | referenced_variables(site.sources)
+    accepted = set(site.valid_variables) | internal_variables(site.role) | referenced_variables(site.sources)
     suffixes = [name[len(PREFIX):] for name in site.valid_variables]
     for node in site.nodes:
         for name in sorted(set(node.variables) - accepted):
@@ -85,7 +85,7 @@ def check_recipes(site: Site) -> Iterator[Finding]:
         elif not isinstance(settings, dict):
             yield Finding(INVENTORY, f"quorate_recipes must map the recipe {name} to its settings. Write them as NAME: VALUE.")
     for name, settings in site.recipes.items():
-        known = re.findall(r"(?m)^([a-z_]+)=", (ROLE / "files/recipes" / name / "settings").read_text("utf-8"))
+        known = re.findall(r"(?m)^([a-z_]+)=", (site.role / "files/recipes" / name / "settings").read_text("utf-8"))
         for setting in sorted(settings.keys() - set(known)):
             yield Finding(INVENTORY,
                           f"recipe {name}: unknown setting {setting}. Did you mean {nearest(setting, known)}? Its settings are {', '.join(known)}.")

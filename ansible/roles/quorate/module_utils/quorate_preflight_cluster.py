@@ -7,7 +7,7 @@ import ipaddress
 import re
 from typing import Iterator
 
-from preflight_model import INVENTORY, Finding, Site
+from .quorate_preflight_model import INVENTORY, Finding, Site
 
 
 def check_identities(site: Site) -> Iterator[Finding]:

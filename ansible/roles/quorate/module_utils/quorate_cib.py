@@ -2,6 +2,7 @@
 """Presents a CIB as items with named values, independent of the ids and spellings of pcs and crm. Runs on Python 3.6."""
 
 import copy
+import math
 import re
 from typing import Dict, Iterator, List, Optional, Set
 from xml.etree.ElementTree import Element, SubElement
@@ -11,6 +12,7 @@ ACTIONS = ("start", "stop", "monitor")
 CLONE_ACTIONS = ACTIONS + ("promote", "demote", "notify")
 SYNONYMS = {"Master": "Promoted", "Slave": "Unpromoted", "+INFINITY": "INFINITY"}
 IMPLIED = {("kind", "Mandatory"), ("symmetrical", "true"), ("target-role", "Started")}
+INFINITY = 1000000
 MILLISECONDS = {"ms": 1, "msec": 1, "": 1000, "s": 1000, "sec": 1000, "m": 60000, "min": 60000, "h": 3600000, "hr": 3600000}
 
 
@@ -47,8 +49,19 @@ def agent(resource: Element) -> str:
     return ":".join(resource.attrib[key] for key in ("class", "provider", "type") if key in resource.attrib) or resource.tag
 
 
+def precedence(attributes: Element) -> float:
+    score = attributes.get("score", "0")
+    if attributes.get("id") == "cib-bootstrap-options":
+        return math.inf
+    if score.lstrip("+-") == "INFINITY":
+        return -INFINITY if score.startswith("-") else INFINITY
+    return int(score) if re.fullmatch(r"[+-]?\d+", score) else 0
+
+
 def unconditional_sets(element: Element, tag: str) -> List[Element]:
-    return [found for found in element.findall(tag) if found.find("rule") is None and "id-ref" not in found.attrib]
+    """Returns the sets in the order in which Pacemaker prefers them: by their scores, and then the later one first."""
+    sets = [found for found in element.findall(tag) if found.find("rule") is None and "id-ref" not in found.attrib]
+    return sorted(reversed(sets), key=precedence, reverse=True)
 
 
 def pairs(element: Element, tag: str = "instance_attributes") -> Dict[str, str]:

@@ -1,11 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Tries the logins of the fence devices and of floatip with the values that the run would leave on this node.
-
-Reads the inventory's values as JSON, with secrets and fence parameters in base64, and prints a list of results for
-preflight.py, without secrets. The new secrets exist only in the agent's own mount namespace, and the agents only query,
-so nothing changes. Each node tries each device once, for the next node: repeated failures could lock the account that
-the cluster uses, and a server often cannot reach its own BMC. Runs on Python 3.6.
-"""
+"""The module quorate_logins. Runs on Python 3.6."""
 
 import base64
 import ctypes
@@ -13,11 +7,35 @@ import json
 import os
 import re
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 from xml.etree import ElementTree
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.quorate_cib import agent, pairs
+
+DOCUMENTATION = """
+module: quorate_logins
+short_description: Try the logins of the fence devices and of floatip
+description:
+  - Uses the values that the run would leave on this node, and returns C(attempts) for quorate_preflight, without secrets.
+  - The new secrets exist only in the agent's own mount namespace, and the agents only query, so nothing changes.
+  - Each node tries each device once, for the next node. Repeated failures could lock the account that the cluster uses, and
+    a server often cannot reach its own BMC.
+  - Run it with no_log, because a recipe's settings can contain a token.
+options:
+  node: {description: This node's name., type: str, required: true}
+  plugs: {description: Pairs of each node's name and its plug., type: list, elements: list, required: true}
+  agent: {description: The inventory's fence agent., type: str, default: ""}
+  parameters: {description: Its parameters in base64., type: dict, default: {}}
+  secrets: {description: The content of each secret file in base64., type: dict, default: {}}
+  recipes: {description: The recipes and their settings., type: raw}
+  reconfigure: {description: Whether the run applies changed parameters., type: bool, default: false}
+  record_file: {description: The file that quorate_record writes., type: path, required: true}
+  fence_only: {description: Matches the parameters that are not part of a login., type: str, required: true}
+"""
 
 FLOATIP = "/usr/lib/ocf/resource.d/quorate/floatip"
 ATTRD_UPDATER = "/usr/sbin/attrd_updater"
@@ -150,10 +168,9 @@ def configured_devices() -> Dict[str, Device]:
         text = subprocess.check_output(["cibadmin", "--query", "--scope", "resources"], stderr=subprocess.DEVNULL, timeout=120)
     except (FileNotFoundError, subprocess.CalledProcessError):
         return {}
-    return {primitive.attrib["id"]: Device(primitive.attrib["type"], {
-        pair.attrib["name"]: pair.get("value", "") for pair in primitive.iterfind("instance_attributes/nvpair")})
-        for primitive in ElementTree.fromstring(text).iter("primitive")
-        if primitive.get("class") == "stonith" or (primitive.get("provider"), primitive.get("type")) == ("quorate", "floatip")}
+    return {primitive.attrib["id"]: Device(primitive.attrib["type"], pairs(primitive))
+            for primitive in ElementTree.fromstring(text).iter("primitive")
+            if primitive.get("class") == "stonith" or agent(primitive) == "ocf:quorate:floatip"}
 
 
 def as_parameters(setting: Any) -> Dict[str, str]:
@@ -245,7 +262,7 @@ def try_devices(request: Dict[str, Any]) -> List[Dict[str, Any]]:
     secrets = {path: content for path, content in decode(request["secrets"]).items() if path.startswith("/")}
     staged = {path: content for path, content in secrets.items()
               if not os.path.isfile(path) or Path(path).read_bytes() != content}
-    names = [node for node, _ in request["plugs"]]
+    names = [str(node) for node, _ in request["plugs"]]
     position = names.index(request["node"]) + 1
     nodes = names[position:] + names[:position]
     configured, wanted = configured_devices(), wanted_devices(request)
@@ -272,5 +289,20 @@ def try_devices(request: Dict[str, Any]) -> List[Dict[str, Any]]:
     return results
 
 
+def main() -> None:
+    module = AnsibleModule(supports_check_mode=True, argument_spec={
+        "node": {"type": "str", "required": True},
+        "plugs": {"type": "list", "elements": "list", "required": True},
+        "agent": {"type": "str", "default": ""},
+        "parameters": {"type": "dict", "default": {}, "no_log": True},
+        "secrets": {"type": "dict", "default": {}, "no_log": True},
+        "recipes": {"type": "raw"},
+        "reconfigure": {"type": "bool", "default": False},
+        "record_file": {"type": "path", "required": True},
+        "fence_only": {"type": "str", "required": True},
+    })
+    module.exit_json(changed=False, attempts=try_devices(module.params))
+
+
 if __name__ == "__main__":
-    print(json.dumps(try_devices(json.load(sys.stdin))))
+    main()

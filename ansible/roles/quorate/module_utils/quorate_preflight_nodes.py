@@ -3,10 +3,9 @@
 # flake8: noqa: E501
 """Checks what each node provides: ports, kernel modules, the clock, and the logins of its agents."""
 
-import json
 from typing import Any, Dict, Iterator, List, NamedTuple, Tuple
 
-from preflight_model import Finding, Node, Site
+from .quorate_preflight_model import Finding, Node, Site
 
 CLOCK_SKEW_MAX_SECONDS = 2  # as in quorate check
 IPVS_ALTERNATIVES = {"web-cluster": "the recipes content and database", "load-balancer": "the recipe failover-proxy",
@@ -110,10 +109,10 @@ def check_login(site: Site, node: Node, login: Dict[str, Any]) -> Iterator[Findi
 
 def check_logins(site: Site) -> Iterator[Finding]:
     for node in site.nodes:
-        if node.logins["rc"] != 0:
+        if node.logins["error"]:
             yield Finding(node.host, f"cannot try the fence login: {node.logins['error']}", "login-unverified")
             continue
-        for login in json.loads(node.logins["stdout"]):
+        for login in node.logins["attempts"]:
             yield from check_login(site, node, login)
 
 

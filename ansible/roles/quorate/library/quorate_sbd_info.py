@@ -1,11 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-"""Prints sbd's state on this node, and whether a watchdog and devices suit it, as one line of JSON.
+"""The module quorate_sbd_info. Runs on Python 3.6."""
 
-Changes nothing. Runs on Python 3.6.
-"""
-
-import argparse
-import json
 import os
 import re
 import shutil
@@ -13,6 +8,23 @@ import stat
 import subprocess
 from pathlib import Path
 from typing import Any, Dict, List
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: quorate_sbd_info
+short_description: Describe sbd on a node
+description:
+  - Returns whether sbd is C(active), and its C(settings). Changes nothing.
+  - With I(watchdog), also returns the C(problems) of the watchdog and the devices, the C(blank) devices, and the C(uuids) of
+    the others.
+options:
+  config: {description: sbd's configuration file., type: path, required: true}
+  watchdog: {description: The watchdog to examine., type: str}
+  timeout: {description: The watchdog's timeout in seconds., type: int}
+  devices: {description: The devices to examine., type: list, elements: str, default: []}
+  nodes: {description: The names of the cluster's nodes., type: list, elements: str, default: []}
+"""
 
 MAGIC = b"SBD_SBD_"
 MIB = 1024 * 1024
@@ -69,18 +81,18 @@ def header_uuid(device: str, timeout: int, nodes: List[str]) -> str:
     return str(header["UUID"])
 
 
-def examine(arguments: argparse.Namespace, state: Dict[str, Any]) -> None:
-    if not is_watchdog(arguments.watchdog):
-        state["problems"].append(f"quorate_sbd_watchdog: {arguments.watchdog} is not a watchdog device. Load its driver, or "
-                                 "add a watchdog to the virtual machine")
-    for device in arguments.device:
+def examine(arguments: Dict[str, Any], state: Dict[str, Any]) -> None:
+    if not is_watchdog(arguments["watchdog"]):
+        state["problems"].append(f"quorate_sbd_watchdog: {arguments['watchdog']} is not a watchdog device. Load its driver, "
+                                 "or add a watchdog to the virtual machine")
+    for device in arguments["devices"]:
         try:
             start = read_start(device)
             if not start.startswith(MAGIC):
                 require_blank(device, start)
                 state["blank"].append(device)
             elif shutil.which("sbd"):
-                state["uuids"].append(header_uuid(device, arguments.timeout, arguments.node))
+                state["uuids"].append(header_uuid(device, arguments["timeout"], arguments["nodes"]))
         except OSError as error:
             state["problems"].append(f"quorate_sbd_devices: cannot use {device}: {error.strerror}")
         except Unsuitable as error:
@@ -88,15 +100,14 @@ def examine(arguments: argparse.Namespace, state: Dict[str, Any]) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--watchdog", help="examine this watchdog and the devices")
-    parser.add_argument("--timeout", type=int, help="the watchdog's timeout in seconds")
-    parser.add_argument("--device", nargs="*", default=[])
-    parser.add_argument("--node", nargs="*", default=[], help="the names of the cluster's nodes")
-    parser.add_argument("config", type=Path)
-    arguments = parser.parse_args()
-
-    settings = read_settings(arguments.config)
+    module = AnsibleModule(supports_check_mode=True, required_by={"watchdog": "timeout"}, argument_spec={
+        "config": {"type": "path", "required": True},
+        "watchdog": {"type": "str"},
+        "timeout": {"type": "int"},
+        "devices": {"type": "list", "elements": "str", "default": []},
+        "nodes": {"type": "list", "elements": "str", "default": []},
+    })
+    settings = read_settings(Path(module.params["config"]))
     state: Dict[str, Any] = {
         "active": run("systemctl", "is-active", "sbd").returncode == 0,
         "settings": {
@@ -106,9 +117,9 @@ def main() -> None:
         },
         "problems": [], "blank": [], "uuids": [],
     }
-    if arguments.watchdog:
-        examine(arguments, state)
-    print(json.dumps(state))
+    if module.params["watchdog"]:
+        examine(module.params, state)
+    module.exit_json(changed=False, **state)
 
 
 if __name__ == "__main__":

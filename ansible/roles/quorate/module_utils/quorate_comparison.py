@@ -10,8 +10,8 @@ import shlex
 from typing import Dict, List, Optional, Set
 from xml.etree.ElementTree import Element
 
-from cib_items import (Entry, Item, agent, append_copy, is_login, is_secret, items, milliseconds, pairs, primitives, resources,
-                       services)
+from .quorate_cib import (Entry, Item, agent, append_copy, is_login, is_secret, items, milliseconds, pairs, primitives,
+                          resources, services)
 
 # Values by the item's title and their name. Those of parameters are empty, because they can be secrets.
 Record = Dict[str, Dict[str, str]]
