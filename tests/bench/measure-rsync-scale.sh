@@ -49,7 +49,7 @@ scale_round() {
 		measure "$size files: failover" scale_failover
 		measure "$size files: verification" scale_verify
 	done
-	lab down >/dev/null 2>&1 && umount --recursive "$rsync_mounts" || die "the cluster could not be removed"
+	{ lab down >/dev/null 2>&1 && umount --recursive "$rsync_mounts"; } || die "the cluster could not be removed"
 }
 
 # Repeats our samples of 200 000 files beside those of 20 000 or, for the pause, of 2000.
