@@ -14,7 +14,7 @@
  *		runs the batch with a prewarmed rsync, after SIGUSR1
  *
  * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
- * replaces 127.0.0.1 as the source's address; generation, known, files, since, next_since, fresh and gone
+ * replaces 127.0.0.1 as the source's address; generation, known, files, since, next_since and gone
  * set the fields of struct pass_options; and peer sets that of struct daemon_context. unfinished_hooks names the
  * file of struct hook_runner, and power_lost=1 declares all files unflushed. A source prints "ready" when
  * the module is served. A pass prints its result in one line and runs its hooks. With cancel_after=PATH, the
@@ -54,7 +54,7 @@ struct here {
 	struct changes paths;
 	struct inet address;
 	struct log log;
-	long long generation, known, files, since, fresh, next_since, gone, refilled;
+	long long generation, known, files, since, next_since, gone, refilled;
 	struct pass_history history;
 	struct receipt_context receipts;
 	struct hook_runner hooks;
@@ -250,8 +250,6 @@ static int pass(struct here *here, const char *kind, struct fault *fault)
 	here->options = (struct pass_options){
 		.full_pass = !prewarmed && strcmp(kind, "batch") != 0,
 		.ignore_delete_limits = !strcmp(kind, "allowed"),
-		.slot = here->fresh ? "fresh" : NULL,
-		.fresh_file_size_max = (uint64_t)here->fresh,
 		.may_have_unique_files = !strcmp(kind, "conflicts"),
 		.source_generation = (uint64_t)here->generation,
 		.local_generation = (uint64_t)here->known,
@@ -307,8 +305,6 @@ static int take_word(struct here *here, char *word, struct fault *fault)
 		return num_parse(value, 0, INT64_MAX, &here->known);
 	if (!strcmp(word, "files"))
 		return num_parse(value, 0, INT64_MAX, &here->files);
-	if (!strcmp(word, "fresh"))
-		return num_parse(value, 0, INT64_MAX, &here->fresh);
 	if (!strcmp(word, "next_since"))
 		return num_parse(value, 0, INT64_MAX, &here->next_since);
 	if (!strcmp(word, "since"))

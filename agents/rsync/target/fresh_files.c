@@ -104,9 +104,9 @@ static void fresh_files_on_round_done(const struct pass_result *result, void *da
 
 	fresh->pass = NULL;
 	/* In a round of fewer files, each may be larger. */
-	if (result->outcome == OUTCOME_DONE && too_large->count < fresh->round_paths.count)
+	if (too_large->count < fresh->round_paths.count)
 		changes_add_all(&fresh->queued_paths, too_large);
-	else
+	if (result->outcome != OUTCOME_DONE || too_large->count == fresh->round_paths.count)
 		fresh->lacks_files = true;
 	changes_clear(&fresh->round_paths);
 	loop_timer_set(&fresh->round_timer, 0);
@@ -126,6 +126,7 @@ static int fresh_files_start_pass(struct fresh_files *fresh)
 	options.large_files = NULL;
 	options.announced_paths = &fresh->round_paths;
 	options.slot = FRESH_FILES_SLOT;
+	options.adds_only = fresh->lacks_files;
 	options.fresh_file_size_max = round_bytes / fresh->round_paths.count;
 	return pass_start(fresh->ctx, &options, fresh_files_on_round_done, fresh, &fresh->pass,
 			  &fault);

@@ -5,7 +5,9 @@
  *
  * This only accelerates. It installs files and their parent directories, and leaves links, deletions and changes
  * of type alone. Its paths stay pending, so a regular pass verifies them, and only that advances the position.
- * It runs only during one regular pass, and so cannot overwrite what a later one has installed.
+ * It overwrites a file only while the copy lacks no earlier change, since an edit may depend on that: a page on its
+ * assets, or a new log on the renamed old one. It runs only during one regular pass, and so cannot overwrite
+ * what a later one has installed.
  *
  * mode=snapshot does not use this, since a snapshot appears only when it is complete.
  */

@@ -145,14 +145,6 @@ static int64_t pre_upgrade_synced_until_ns(const struct daemon_context *ctx,
 	return MAX(served, statx_time_ns(file->st.stx_mtime));
 }
 
-static bool receipts_need_revalidation(const struct sync_pass *p)
-{
-	return receipts_verified_generation(p->installer.receipts_fd) !=
-		       p->options.source_generation ||
-	       p->options.may_have_unique_files ||
-	       (p->ctx->receipt_context && p->ctx->receipt_context->unclean_shutdown);
-}
-
 /* Returns false if there is nothing to do. */
 static bool start_receipt_revalidation(struct sync_pass *p)
 {
@@ -163,7 +155,8 @@ static bool start_receipt_revalidation(struct sync_pass *p)
 	static const struct receipt_context none;
 
 	p->receipt_context = p->ctx->receipt_context ? p->ctx->receipt_context : &none;
-	if (!receipts_need_revalidation(p))
+	if (generation == p->options.source_generation && !p->options.may_have_unique_files &&
+	    !p->receipt_context->unclean_shutdown)
 		return false;
 	if (generation == RECEIPTS_GENERATION_JUST_CREATED && has_file &&
 	    !p->options.may_have_unique_files)
@@ -921,8 +914,6 @@ int pass_start(const struct daemon_context *ctx, const struct pass_options *opti
 		r = pass_open_installer(p, fault);
 	if (r)
 		return r;
-	/* An unchecked receipt would send a file that only this node has to the trash. */
-	p->transfer.adds_only = options->fresh_file_size_max && receipts_need_revalidation(p);
 	*ret_pass = p;
 	pass_run(TAKE_PTR(p));
 	return 0;

@@ -62,6 +62,7 @@ struct pass_options {
 	 */
 	const char *slot;
 	struct pass_large_file_options large_file_options;
+	bool adds_only;			 /* fresh files: existing paths are left alone */
 	uint64_t fresh_file_size_max;	 /* 0 in any other pass; larger files are deferred */
 	struct pull **prewarmed_pull;	 /* see pull_prewarm_rsync(); may be NULL */
 	struct large_files *large_files; /* takes over large files; NULL: the pass transfers them */

@@ -120,7 +120,6 @@ struct transfer {
 	const struct changes *changed_paths; /* announced, or found by the comparison */
 
 	/* Select. */
-	bool adds_only;			/* existing paths are left alone */
 	struct changes requested_paths; /* deleted ones first */
 	struct transfer_item *items;	/* one for each element of `requested_paths` */
 	struct rename_origins rename_origins;

@@ -205,7 +205,7 @@ static void transfer_select_path(struct transfer *t, const struct change *c)
 	}
 	if (gone && (r == -ENOENT || r == -ENOTDIR || r == -EBUSY))
 		return;
-	if (t->adds_only && r != -ENOENT)
+	if (t->options->adds_only && r != -ENOENT)
 		return;
 	t->has_new_files = t->has_new_files || (r == -ENOENT && c->kind == CHANGE_FILE);
 	changes_add(&t->requested_paths, c->kind, c->path);
@@ -614,6 +614,14 @@ static bool is_in_installed_tree(const struct transfer *t, const char *path)
 	return t->installed_trees.count && changes_find_topmost_covering(&t->installed_trees, path);
 }
 
+/* A fresh edit may refer to the new files of its pass, or replace content that has moved to one of them. */
+static bool fresh_edit_must_wait(const struct transfer *t)
+{
+	return t->options->fresh_file_size_max &&
+	       (t->options->adds_only || t->skipped_large_files.count || t->retry_paths.count ||
+		t->failed_paths.count);
+}
+
 /* New names come first: in a log rotation, the old content must arrive before it is overwritten. */
 static void transfer_install_path(struct transfer *t, const struct change *c, bool overwrite)
 {
@@ -642,6 +650,8 @@ static void transfer_install_path(struct transfer *t, const struct change *c, bo
 		receipts_add(in->receipts_fd, &staged);
 	else if (entry_is_directory(&staged))
 		transfer_install_directory(t, &live);
+	else if (!found && fresh_edit_must_wait(t))
+		changes_add(&t->retry_paths, c->kind, c->path);
 	else
 		transfer_install_file(t, &staged, &live);
 }
