@@ -122,7 +122,7 @@ SCRIPTS := $(filter-out $(UNITS) libexec/site_backup,$(wildcard libexec/*))
 ALERT_RULES := cli/metrics/quorate-alerts.yml
 ANSIBLE_FILES = $(shell cd ansible && find -L * -type f ! -name '*.pyc' ! -name '*~')
 # The manual, and the files to which it links.
-MANUAL_FILES = $(wildcard *.md) LICENSE $(shell find -L docs -type f ! -name '*~') \
+MANUAL_FILES = $(wildcard *.md) LICENSE $(shell find docs -type f ! -name '*~') \
 	$(wildcard ansible/inventory.yml ansible/inventories/*.yml tests/README*.md tests/cluster/site/README.md)
 COMPLETIONS := $(wildcard agents/*/completions/* cli/completions/*)
 
@@ -290,13 +290,13 @@ interface: all ## record additions to the public interface in its snapshot
 	$(Q)tests/conformance/interface/list . $(B) >$(B)/interface
 	$(Q)LC_ALL=C sort -u -o $(SNAPSHOT) $(SNAPSHOT) $(B)/interface
 
-# The role holds the files, because ansible-galaxy does not follow links out of a collection. Installation copies their contents.
+# The role needs a copy: ansible-galaxy does not follow links out of a collection, and `cp -r` of a recipe does not either.
 .PHONY: recipes
 ROLE_RECIPES := ansible/roles/quorate/files/recipes
-recipes: ## link the scripts and settings of a new recipe from the Ansible role into docs/recipes
-	$(Q)set -e; for d in $(notdir $(patsubst %/,%,$(wildcard $(ROLE_RECIPES)/*/))); do mkdir -p docs/recipes/$$d; \
-		for f in $(ROLE_RECIPES)/shared-steps.sh $(ROLE_RECIPES)/$$d/*; do \
-			[ -L docs/recipes/$$d/$${f##*/} ] || ln -s ../../../$$f docs/recipes/$$d/; done; done
+recipes: ## copy the recipes' scripts and settings from docs/recipes to the Ansible role
+	$(Q)rm -rf $(ROLE_RECIPES) && mkdir $(ROLE_RECIPES)
+	$(Q)cd docs/recipes && cp --parents */settings $$(ls */*.sh | grep -v /node.sh) $(CURDIR)/$(ROLE_RECIPES)
+	$(Q)cp libexec/add-fencing libexec/recipe-steps $(dir $(ROLE_RECIPES))
 
 # A role finds modules only in its own directory, and a collection only in plugins/. ansible-galaxy 2.14 would install a link
 # to a directory as an empty one.

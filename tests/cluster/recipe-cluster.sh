@@ -117,7 +117,7 @@ recipe_up()
 {
 	cluster_up "$2" "${@:3}"
 	recipe=$work/$1
-	cp -rL "${RECIPES:-$TOP/docs/recipes}/$1" "$recipe"
+	cp -r "${RECIPES:-$TOP/docs/recipes}/$1" "$recipe"
 	! grep -q ^power= "$recipe/settings" || need "the recipe's fence device settings are filled in" power
 }
 

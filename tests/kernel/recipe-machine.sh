@@ -38,7 +38,7 @@ make_cib() {
 	trap 'rm -rf "$work"' EXIT
 	# shellcheck source-path=SCRIPTDIR source=../cluster/recipe-file.sh
 	. "$TOP/tests/cluster/recipe-file.sh"
-	cp -rL "$recipe" "$work/recipe"
+	cp -r "$recipe" "$work/recipe"
 	echo "power=(fence_machine pcmk_host_list=$(IFS=,; echo "${recipe_nodes[*]}"))" >>"$work/recipe/settings"
 	mkdir "$work/fence"
 	cp "$TOP/tests/kernel/fence_machine" "$work/fence/"

@@ -1,1 +1,24 @@
-../../../ansible/roles/quorate/files/recipes/acme/crm.sh
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+#
+# Replicates ACME challenges and the issued certificate. This recipe is added to one that runs nginx.
+# Run this script once, on one node. README.md explains the settings.
+set -e
+cd "$(dirname "$0")"
+. ./settings
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
+
+copy_configuration crm
+
+crm_configure <<END
+primitive certificates ocf:quorate:rsync params directory=/var/lib/quorate-acme port=1874 \
+	secrets_file=${secrets_file@Q} exclude='*.new' max_delete_percent=100 \
+	hooks='/chain.pem => /usr/libexec/quorate/site-certificate install chain.pem' \
+	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
+	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
+clone certificates-clone certificates meta promotable=true interleave=true
+END
+
+push_configuration

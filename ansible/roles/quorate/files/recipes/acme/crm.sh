@@ -6,7 +6,9 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 copy_configuration crm
 

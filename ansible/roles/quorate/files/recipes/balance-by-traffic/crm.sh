@@ -6,16 +6,20 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 : "${sync_interface:=}" "${sync_id:=1}"
 vip=${address%/*}
 realservers=${servers//=/ masq }
 
 copy_configuration crm
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive balancer ocf:quorate:ipvs params vip=${vip@Q} port=${port@Q} realservers=${realservers@Q} \
 	balance=bytraffic check=http ip_forward=1 \
 	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \

@@ -6,11 +6,14 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 : "${sync_interface:=}" "${sync_id:=1}"
 
 copy_configuration pcs
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
+pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \

@@ -6,16 +6,20 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 # A stop that needs no API cannot fail during an API outage, which would get the node fenced.
 [[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
 
 copy_configuration crm
-enable_fencing 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+add_fence_devices 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
 set_resource_defaults "$stickiness"
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive address ocf:quorate:floatip params provider=${provider@Q} ${address[*]@Q} ${login[*]@Q} \
 	op start timeout=300s op stop timeout=300s op monitor interval=20s timeout=30s
 primitive nginx $nginx op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=100s

@@ -6,13 +6,16 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 # A stop that needs no API cannot fail during an API outage, which would get the node fenced.
 [[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
 
 copy_configuration pcs
-enable_fencing 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+add_fence_devices 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults "$stickiness"
 
 pcs -f new.cib resource create address ocf:quorate:floatip provider="$provider" "${address[@]}" "${login[@]}" \

@@ -6,14 +6,18 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
 copy_configuration crm
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
 	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' source_hooks=true \
 	deletion_guard=trash exclude='*.log' \

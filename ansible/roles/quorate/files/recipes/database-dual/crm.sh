@@ -6,13 +6,17 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 copy_configuration crm
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \

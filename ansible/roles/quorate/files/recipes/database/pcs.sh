@@ -6,10 +6,13 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 copy_configuration pcs
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
+pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \

@@ -6,13 +6,17 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 
 copy_configuration crm
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
 set_resource_defaults "$stickiness"
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive addresses ocf:quorate:vip params ip=${outer@Q}" "${inner@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=2s timeout=20s
 primitive nginx $nginx op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=100s

@@ -6,14 +6,18 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 : "${sync_interface:=}" "${sync_id:=1}"
 
 copy_configuration crm
-enable_fencing 5 "${power[@]}"
+add_fence_devices 5 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END
+property stonith-enabled=true
+
 primitive balancer ocf:quorate:ipvs params config=${config@Q} ip_forward=1 \
 	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \

@@ -6,7 +6,9 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
 service=(port=80 check=http)
@@ -14,10 +16,12 @@ service=(port=80 check=http)
 [[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443 check_status=200-399)
 
 copy_configuration crm
-enable_fencing 0 "${power[@]}"
+add_fence_devices 0 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END
+property stonith-enabled=true
+
 property load-threshold=0%
 
 # Content and web servers

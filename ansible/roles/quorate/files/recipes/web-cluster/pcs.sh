@@ -6,7 +6,9 @@
 set -e
 cd "$(dirname "$0")"
 . ./settings
-. ./shared-steps.sh
+PATH+=:/usr/libexec/quorate
+# shellcheck source=libexec/recipe-steps
+. recipe-steps
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
 service=(port=80 check=http)
@@ -14,7 +16,8 @@ service=(port=80 check=http)
 [[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443 check_status=200-399)
 
 copy_configuration pcs
-enable_fencing 0 "${power[@]}"
+add_fence_devices 0 "${power[@]}"
+pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 
 pcs -f new.cib property set load-threshold=0%

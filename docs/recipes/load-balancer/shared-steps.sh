@@ -1,1 +1,0 @@
-../../../ansible/roles/quorate/files/recipes/shared-steps.sh
