@@ -40,6 +40,7 @@
 /* time to wait for more deletions, which may be the start of a deployment */
 #define DELETION_DELAY_MS 500
 #define DELETION_DELAY_MAX_S 5
+#define JUST_CREATED_AGE_MAX_NS (NS_PER_SEC / 2) /* such a file was probably still being written */
 #define DIR_LISTING_WAIT_MAX_S 2 /* longest wait for the listing of a renamed directory */
 /* how long ongoing deletions may delay rewriting a missing generation file */
 #define GENERATION_FILE_RESTORE_DELAY_MAX_S 600
@@ -118,6 +119,7 @@ struct source {
 	bool prepared, checks_tracked_files;
 	size_t checked_tracked_files;
 	bool scanning_open_files, pre_demote_writes_announced;
+	int64_t announced_at_ns; /* FILE_TIME_CLOCK at the last announcement */
 	/* Times in monotonic seconds, 0 for none. */
 	long long generation_file_lost_at;
 	long long dir_empty_since;
@@ -494,6 +496,7 @@ static bool announce_with_receipts(struct source *s, const struct changes *chang
 	if (!s->ops->announce(changes, s->callback_data))
 		return false;
 	tracker_record_announced(&s->tracker, changes);
+	s->announced_at_ns = clock_ns(FILE_TIME_CLOCK);
 	return true;
 }
 
@@ -519,6 +522,29 @@ static bool announce_including_hard_links(struct source *s, const struct changes
 		announce_with_receipts(s, &full_sync_request));
 }
 
+/*
+ * Returns whether the changes include a directory, or the contents of one, that targets may have under another
+ * name. What was created since the last announcement, such as a temporary file of an import, is new to them.
+ */
+static bool changes_include_moved_content(const struct source *s, const struct changes *present)
+{
+	AUTO_CLOSE int receipts = receipts_open(s->ctx->config->directory, false);
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+
+	for (size_t i = 0; i < present->count; i++) {
+		const struct change *c = &present->items[i];
+		AUTO_FREE char *parent = entry_parent_path(c->path);
+
+		if ((c->kind == CHANGE_DIRECTORY || !parent || changes_find(present, parent)) &&
+		    !entry_open(s->tracker.top_dir_fd, c->path, &e) &&
+		    !receipts_has(receipts, &e) &&
+		    (!(e.st.stx_mask & STATX_BTIME) ||
+		     statx_time_ns(e.st.stx_btime) < s->announced_at_ns - JUST_CREATED_AGE_MAX_NS))
+			return true;
+	}
+	return false;
+}
+
 static void source_announce_non_deletions(struct source *s)
 {
 	AUTO_CHANGES struct changes present = CHANGES_INIT(0);
@@ -529,11 +555,8 @@ static void source_announce_non_deletions(struct source *s)
 
 		changes_add(c->kind == CHANGE_DELETED ? &gone : &present, c->kind, c->path);
 	}
-	/*
-	 * A new directory may be a renamed one, which targets recognize only if the deletion of its
-	 * old name is announced at the same time.
-	 */
-	if (present.count && !changes_count_kind(&present, CHANGE_DIRECTORY) &&
+	/* Targets recognize a rename only if the deletion of the old name is announced at the same time. */
+	if (present.count && !changes_include_moved_content(s, &present) &&
 	    !present.needs_full_sync && !gone.needs_full_sync &&
 	    announce_including_hard_links(s, &present))
 		changes_move(&s->changes, &gone);
