@@ -6,6 +6,7 @@
 #include <stdarg.h>
 
 #include "base/num.h"
+#include "cli/cluster/backup.h"
 #include "cli/json_members.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"

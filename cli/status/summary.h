@@ -31,7 +31,6 @@
 
 /* The space distinguishes it from a resource or node. */
 #define CERTIFICATE_NOTICE_SUBJECT "TLS certificate"
-#define BACKUP_NOTICE_SUBJECT "site backup"
 
 struct status_input {
 	const struct cluster_state *state;

@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "cli/alert/message.h"
 #include "cli/alert/sightings.h"
+#include "cli/cluster/backup.h"
 #include "cli/json_members.h"
 #include "planted.h"
 
