@@ -17,9 +17,6 @@
 #include "base/untrusted_dir.h"
 #include "rsync/state/filter.h"
 
-/* largest file compared, in bytes; the comparison blocks the event loop */
-#define ENTRY_COMPARE_BYTES_MAX (16U << 20)
-
 int entry_open_directory(int top_fd, const char *path, int *ret_dir)
 {
 	const struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
@@ -157,20 +154,28 @@ bool entry_is_open_for_writing(const struct fs_entry *e)
 	       errno == EAGAIN;
 }
 
-bool entry_is_prefix_of(const struct fs_entry *a, const struct fs_entry *b)
+int entry_compare_next_block(int first_fd, int second_fd)
 {
 	char one[4 * PATH_MAX], other[sizeof(one)];
+	const ssize_t n = read(first_fd, one, sizeof(one));
+
+	if (n < 0 || read(second_fd, other, (size_t)n) != n || memcmp(one, other, (size_t)n) != 0)
+		return -1;
+	return !n;
+}
+
+bool entry_is_prefix_of(const struct fs_entry *a, const struct fs_entry *b)
+{
 	AUTO_CLOSE int first = -1, second = -1;
-	ssize_t n;
+	int r = 0;
 
 	if (!entry_is_file(a) || !entry_is_file(b) || a->st.stx_size > b->st.stx_size ||
 	    a->st.stx_size > ENTRY_COMPARE_BYTES_MAX || entry_open_file(a, &first) ||
 	    entry_open_file(b, &second))
 		return false;
-	while ((n = read(first, one, sizeof(one))) > 0)
-		if (read(second, other, (size_t)n) != n || memcmp(one, other, (size_t)n) != 0)
-			return false;
-	return !n;
+	while (!r)
+		r = entry_compare_next_block(first, second);
+	return r > 0;
 }
 
 bool entry_same_content(const struct fs_entry *a, const struct fs_entry *b)

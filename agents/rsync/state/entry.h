@@ -49,6 +49,12 @@ bool entry_same_inode(const struct fs_entry *a, const struct fs_entry *b);
 /* A mapping for writing counts too. Returns false on a filesystem without leases. */
 bool entry_is_open_for_writing(const struct fs_entry *entry);
 
+/* The largest file that the next two functions compare, since they block the event loop. */
+#define ENTRY_COMPARE_BYTES_MAX (16U << 20)
+
+/* Compares the next block of two files. Returns 1 at the end of the first, 0 before it, or -1 if they differ. */
+int entry_compare_next_block(int first_fd, int second_fd);
+
 /* Returns whether the file `b` starts with the content of the file `a`; false if `a` exceeds 16 MiB. */
 bool entry_is_prefix_of(const struct fs_entry *a, const struct fs_entry *b);
 

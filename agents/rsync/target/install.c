@@ -326,6 +326,16 @@ int installer_open(struct installer *in, const struct daemon_context *ctx, const
 
 static void dir_replacement_finish(struct installer *in);
 
+static void prefix_check_end(struct prefix_check *check)
+{
+	if (!check->running)
+		return;
+	check->running = false;
+	entry_close(&check->live);
+	cleanup_close(&check->live_fd);
+	cleanup_close(&check->staged_fd);
+}
+
 void installer_close(struct installer *in)
 {
 	const struct daemon_context *ctx = in->ctx;
@@ -337,6 +347,7 @@ void installer_close(struct installer *in)
 		dir_replacement_finish(in);
 	in->ctx = NULL;
 	walk_release(&in->replacement.walk);
+	prefix_check_end(&in->prefix_check);
 	walk_release(&in->new_tree.walk);
 	walk_release(&in->conflict_store_walk);
 	conflicts_release_sets(&in->older_conflict_sets);
@@ -861,6 +872,35 @@ static void new_tree_step(struct installer *in)
 	walk_release(&tree->walk);
 }
 
+void install_start_prefix_check(struct installer *in, const char *path)
+{
+	AUTO_FS_ENTRY struct fs_entry staged = FS_ENTRY_INIT;
+	struct prefix_check *check = &in->prefix_check;
+
+	*check = (struct prefix_check){
+		.running = true, .live = FS_ENTRY_INIT, .live_fd = -1, .staged_fd = -1};
+	/* A write through a mapping would not invalidate the receipt. */
+	if (entry_open(in->top_fd, path, &check->live) ||
+	    entry_open(in->staging_fd, path, &staged) || entry_same_inode(&check->live, &staged) ||
+	    check->live.st.stx_size > staged.st.stx_size ||
+	    entry_is_open_for_writing(&check->live) ||
+	    entry_open_file(&check->live, &check->live_fd) ||
+	    entry_open_file(&staged, &check->staged_fd))
+		prefix_check_end(check);
+}
+
+/* The receipt is for the size and time at the start, so it does not cover a later write. */
+static void prefix_check_step(struct installer *in)
+{
+	struct prefix_check *check = &in->prefix_check;
+	const int r = entry_compare_next_block(check->live_fd, check->staged_fd);
+
+	if (r > 0)
+		receipts_add(in->receipts_fd, &check->live);
+	if (r)
+		prefix_check_end(check);
+}
+
 bool installer_step(struct installer *in)
 {
 	if (!in->ctx)
@@ -871,6 +911,8 @@ bool installer_step(struct installer *in)
 		dir_replacement_step(in);
 	else if (in->new_tree.path)
 		new_tree_step(in);
+	else if (in->prefix_check.running)
+		prefix_check_step(in);
 	else
 		return removal_step(&in->removal);
 	return true;

@@ -66,6 +66,13 @@ struct new_tree {
 	int entry_count;
 };
 
+/* A large local file that is being compared with the staged version. */
+struct prefix_check {
+	bool running;
+	struct fs_entry live;
+	int live_fd, staged_fd;
+};
+
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
@@ -81,6 +88,7 @@ struct installer {
 	uint64_t measured_conflict_bytes;
 	struct dir_replacement replacement;
 	struct new_tree new_tree;
+	struct prefix_check prefix_check;
 	struct removal removal;
 
 	/* Set by the caller. */
@@ -130,6 +138,12 @@ void install_start_entry(struct installer *in, const char *path);
  * then. `entry_result` is the number of installed entries, or 0 if they must be installed one by one.
  */
 void install_start_new_tree(struct installer *in, const char *path);
+
+/*
+ * Makes installer_step() give a local file a receipt if the staged version starts with its content, so that it
+ * becomes no conflict. install_entry() checks that only up to ENTRY_COMPARE_BYTES_MAX. The path is borrowed.
+ */
+void install_start_prefix_check(struct installer *in, const char *path);
 
 /*
  * Removes one entry. A directory that is not empty stays, which is not an error. A file that was

@@ -38,7 +38,7 @@ struct pull_options {
 	const struct changes *paths; /* the list; borrowed until done() */
 	/* PULL_FETCH_PATHS: the list consists of whole directory trees, of which rsync gets only the roots */
 	bool recursive;
-	uint64_t max_file_size;	     /* larger files are skipped; 0: no limit */
+	uint64_t max_file_size; /* larger files are skipped; 0: no limit */
 };
 
 struct pull_result {

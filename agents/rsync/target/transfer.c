@@ -696,7 +696,12 @@ enum pass_step transfer_install(struct sync_pass *p)
 	struct transfer *t = &p->transfer;
 
 	if (t->new_entry_index < t->listed_by_rsync.count) {
-		transfer_install_path(t, &t->listed_by_rsync.items[t->new_entry_index++], false);
+		const struct change *c = &t->listed_by_rsync.items[t->new_entry_index++];
+		const struct staged_basis *basis = &transfer_find_item(t, c->path)->basis;
+
+		transfer_install_path(t, c, false);
+		if (!basis->was_replicated && basis->size > ENTRY_COMPARE_BYTES_MAX)
+			install_start_prefix_check(t->installer, c->path);
 	} else if (t->overwrite_index < t->listed_by_rsync.count) {
 		transfer_install_path(t, &t->listed_by_rsync.items[t->overwrite_index++], true);
 	} else {
