@@ -154,24 +154,6 @@ static int rsync_ensure_promoted(struct call *call, const void *config)
 	return ensure_daemon_and_send(call, "promote");
 }
 
-static int rsync_ensure_unpromoted(struct call *call, const void *config)
-{
-	char request[32];
-	int r;
-
-	/* The daemon may wait for the targets for three quarters of the remaining time. */
-	(void)snprintf(request, sizeof(request), "demote %d",
-		       deadline_left_ms(&call->deadline) / 1000 * 3 / 4);
-	r = ensure_daemon_and_send(call, request);
-	/* Two resources that start concurrently find each other only once their daemons run. */
-	if (!r && !strcmp(call->action, "start"))
-		return other_resource_check_directory(call->record_path, config, &call->fault);
-	if (r != -EINVAL)
-		return r;
-	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
-	return ensure_daemon_and_send(call, "demote");
-}
-
 static int rsync_reload(struct call *call, const void *config, enum role_state state)
 {
 	return ensure_daemon_and_send(call, "reload");
@@ -222,6 +204,49 @@ static void publish_last_change_position(const struct call *call, const struct r
 	position_print(&state.lineage.last_change_position, &value);
 	update = pacemaker_cmd_set_private_attribute(basename(path), value.data, NULL);
 	(void)spawn_run(update.argv, &deadline, NULL, &status);
+}
+
+/*
+ * Clients have kept writing since the source's daemon was killed. A new one serves those changes once, so that the
+ * demotion hands them over. If it cannot, they become conflicts, as after a crash.
+ */
+static void resume_killed_source(struct call *call, const struct rsync_config *config)
+{
+	const char *role = record_get(&call->run_record, "role");
+	char path[STATE_FILE_PATH_MAX];
+	struct state_file state;
+	struct daemon_ctl ctl;
+
+	if (strcmp(call->action, "demote") != 0 || !role || strcmp(role, "active") != 0 ||
+	    rsync_init_daemon_ctl(call, &ctl) || daemon_ctl_pid(&ctl))
+		return;
+	if (state_file_path(strrchr(call->record_path, '/') + 1, config->directory, path) ||
+	    state_file_load(path, &state, NULL) || !state.was_source || !state.unclean_shutdown)
+		return;
+	recover_killed_source_position(config->directory, path, &state);
+	if (ensure_daemon_and_send(call, "promote"))
+		log_line(&call->log, LOG_WARNING, "cannot hand over the last changes: %s",
+			 call->fault.reason);
+	call->fault = FAULT_INIT;
+}
+
+static int rsync_ensure_unpromoted(struct call *call, const void *config)
+{
+	char request[32];
+	int r;
+
+	resume_killed_source(call, config);
+	/* The daemon may wait for the targets for three quarters of the remaining time. */
+	(void)snprintf(request, sizeof(request), "demote %d",
+		       deadline_left_ms(&call->deadline) / 1000 * 3 / 4);
+	r = ensure_daemon_and_send(call, request);
+	/* Two resources that start concurrently find each other only once their daemons run. */
+	if (!r && !strcmp(call->action, "start"))
+		return other_resource_check_directory(call->record_path, config, &call->fault);
+	if (r != -EINVAL)
+		return r;
+	call->fault = FAULT_INIT; /* an earlier release accepts "demote" only without an argument */
+	return ensure_daemon_and_send(call, "demote");
 }
 
 static int rsync_publish_state(struct call *call, const void *config, const void *observation,
