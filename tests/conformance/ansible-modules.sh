@@ -19,7 +19,7 @@ recipe_arguments()
 	local recipe file
 
 	for recipe in "${@:2}"; do
-		for file in "$WORK/recipes/$recipe"/{settings,*.sh} "$role/files/add-fencing"; do
+		for file in "$WORK/recipes/$recipe"/{settings,*.sh} "$role/files/"{add-fencing,recipe-steps}; do
 			jq -Rs --arg name "${file##*/}" '{($name): .}' "$file"
 		done | jq -s --arg name "$recipe" '{$name, files: add}'
 	done | jq -s --arg tool "$1" '{$tool, recipes: .}'

@@ -29,7 +29,7 @@ options:
     required: true
     suboptions:
       name: {description: The recipe's name., type: str, required: true}
-      files: {description: The text of each file in its directory and of add-fencing., type: dict, required: true}
+      files: {description: The text of each file in its directory and of the shared scripts., type: dict, required: true}
   tool: {description: Which script to run., type: str, choices: [pcs, crm], required: true}
   reconfigure: {description: Apply every difference that is safe to apply., type: bool, default: false}
   record: {description: What the role has set up so far; see quorate_record., type: raw}

@@ -92,7 +92,7 @@ class Recipe:
         except (OSError, ElementTree.ParseError):
             pass
         file = save(empty, self.directory / "cib.xml")
-        # The files include add-fencing, because the node may have an earlier release.
+        # The files include recipe-steps and add-fencing, because the node may have an earlier release.
         self.run(tool + ".sh", CIB_file=file, PATH=f"{self.directory}:{os.environ['PATH']}",
                  QUORATE_SHARED_FENCE_DEVICE=shared_device)
         result = ElementTree.parse(file).getroot()
