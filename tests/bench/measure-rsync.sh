@@ -227,14 +227,24 @@ import_has_arrived() {
 	[[ $(find "$1" -type f 2>/dev/null | wc -l) == "$rsync_import" ]]
 }
 
-# import_turn WHO: changes one file after another until an import has arrived, and records the longest delay.
+# upload WHO SOURCE TARGET: records the replication delay of a new file, in microseconds.
+upload() {
+	local began=${EPOCHREALTIME/./} end=$((SECONDS + 120))
+	echo upload >"$2/$began" || return
+	until [[ -s $3/$began ]]; do
+		((SECONDS < end)) && rest 0.01 || return
+	done
+	echo "import.wall $1 $((${EPOCHREALTIME/./} - began))"
+}
+
+# import_turn WHO: creates one file after another until an import has arrived, and records the longest delay.
 import_turn() {
 	local source target import=import$round
 	source=$(seen n1 "$1") target=$(seen n2 "$1")
-	mkdir "$source/$import" || return
+	mkdir "$source/$import"{,-uploads} || return
 	lag plant "$source/$import" $((rsync_import / 50)) 0 &
 	until import_has_arrived "$target/$import"; do
-		changes import.wall "$1" "$1" 3 || return
+		upload "$1" "$source/$import-uploads" "$target/$import-uploads" && rest 0.2 || return
 	done >"$WORK/import"
 	wait $! && sort -g -k 3 "$WORK/import" | tail -n 1 && within 120 stays_idle "$1"
 }
@@ -246,7 +256,7 @@ measure_rsync_import() {
 	done
 	# The later measurements need the original number of files.
 	for who in us peer; do
-		rm -r "$(seen n1 "$who")"/import? && within 120 stays_idle "$who" || return
+		rm -r "$(seen n1 "$who")"/import?{,-uploads} && within 120 stays_idle "$who" || return
 	done
 	on n2 "$BUILD/libexec/quorate-rsync" allow web >/dev/null
 }
