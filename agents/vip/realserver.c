@@ -19,7 +19,6 @@
 #include "vip/other_resource.h"
 #include "vip/placement.h"
 #include "vip/snapshot.h"
-#include "vip/wanted_addr.h"
 
 #define LOOPBACK_KEY_PREFIX "loopback."		    /* loopback.192.0.2.10=32 */
 #define LOOPBACK_SCOPE_KEY_PREFIX "loopback-scope." /* loopback-scope.192.0.2.10=0 */
@@ -260,23 +259,25 @@ int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot)
 	return 0;
 }
 
-int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot,
-				 const struct wanted_addr_list *wanted)
+int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot)
 {
+	const struct inet_list *addresses = &snapshot->config->ip;
+	struct addr_placement previous = {.link_name = ""};
 	AUTO_CLOSE int lock = -1;
-	int previous = 0;
 	int r = node_lock_take(call, &lock);
 
-	for (size_t i = 0; !r && i < wanted->count; i++) {
-		const struct link *link = net_snapshot_link(snapshot, wanted->items[i].ifindex);
+	for (size_t i = 0; !r && i < addresses->count; i++) {
+		const struct addr_placement placement =
+			placement_of_address(&call->run_record, &addresses->items[i]);
 
-		if (!link || wanted->items[i].inet.family != AF_INET || link->index == previous)
+		if (addresses->items[i].family != AF_INET ||
+		    !strcmp(placement.link_name, previous.link_name))
 			continue;
-		r = arp_settings_apply(call, snapshot->config, link->name);
-		previous = link->index;
+		r = arp_settings_apply(call, snapshot->config, placement.link_name);
+		previous = placement;
 	}
-	for (size_t i = 0; r >= 0 && i < wanted->count; i++) {
-		const struct addr addr = realserver_standby_addr(&wanted->items[i].inet);
+	for (size_t i = 0; r >= 0 && i < addresses->count; i++) {
+		const struct addr addr = realserver_standby_addr(&addresses->items[i]);
 
 		r = addr_add(&snapshot->netlink, &addr, &call->fault);
 	}

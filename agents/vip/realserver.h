@@ -10,7 +10,6 @@ struct call;
 struct inet;
 struct addr_placement;
 struct net_snapshot;
-struct wanted_addr_list;
 
 /*
  * Deletes the addresses from lo before they become active. A resource that is not a promotable
@@ -26,11 +25,10 @@ int realserver_remove_from_lo(struct call *call, struct net_snapshot *snapshot);
 int realserver_restore_on_lo(struct call *call, struct net_snapshot *snapshot);
 
 /*
- * Sets up an unpromoted instance: raises the ARP settings of the addresses' interfaces, then adds
+ * Sets up an unpromoted instance: raises the ARP settings of the recorded interfaces, then adds
  * the addresses to lo. Returns 0, or -errno with the call's fault set.
  */
-int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot,
-				 const struct wanted_addr_list *wanted);
+int realserver_set_up_lo_and_arp(struct call *call, struct net_snapshot *snapshot);
 
 /*
  * Checks the ARP settings that an unpromoted instance depends on, whichever resource set them.

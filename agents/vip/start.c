@@ -491,7 +491,15 @@ int start_add_standby_addrs_to_lo(struct call *call, const struct vip_config *co
 	AUTO_START_CONTEXT struct start_context start;
 	int r = start_init_and_select_links(&start, call, config);
 
-	return r ? r : realserver_set_up_lo_and_arp(call, &start.snapshot, &start.wanted_addrs);
+	if (!r)
+		r = start_record_addr_placements(&start);
+	/* The loss of a route is a common reason for a demotion. The recorded interfaces then still apply. */
+	if (r == -ENETUNREACH &&
+	    *placement_of_address(&call->run_record, &config->ip.items[0]).link_name) {
+		call->fault = FAULT_INIT;
+		r = 0;
+	}
+	return r ? r : realserver_set_up_lo_and_arp(call, &start.snapshot);
 }
 
 int reannounce_addrs(struct call *call, const struct vip_config *config)
