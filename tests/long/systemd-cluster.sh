@@ -99,12 +99,21 @@ systemd_cluster_up()
 	create_cluster "${2:-}"
 }
 
+# uses_emulated_cloud RECIPE: its settings on n1 direct the cloud agents to the emulator.
+uses_emulated_cloud()
+{
+	# shellcheck disable=SC2016 # expanded on the node
+	on n1 bash -c '. "$0" && printf "%s\n" "${login[@]}" "${power[@]}"' "/root/$1/settings" |
+		grep -Fx "api_url=https://192.0.2.254/$fencing_api"
+}
+
 run_recipe()
 {
 	local name=$1
 
 	shift
 	printf '%s\n' "$@" | on n1 sh -c "cp -rT $installed_recipes/$name /root/$name && cat >>/root/$name/settings"
+	[[ -z ${fencing_api:-} ]] || need "recipe $name: its API endpoint is the emulated cloud" uses_emulated_cloud "$name"
 	need "recipe $name: its script $tool.sh succeeds" on n1 bash "/root/$name/$tool.sh"
 	need "recipe $name: the cluster settles after the recipe's script has run" rest
 }
