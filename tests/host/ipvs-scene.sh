@@ -17,6 +17,8 @@ mount -t tmpfs -o mode=755 tmpfs /run || exit
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export QUORATE_LIBEXECDIR=$BUILD/libexec QUORATE_STATEDIR=$work/state
+# The sanitizers' runtime expects to be loaded before the simulated table.
+export ASAN_OPTIONS=${ASAN_OPTIONS:-}:verify_asan_link_order=0
 declare -a server_pid
 
 on() {
