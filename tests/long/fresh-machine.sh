@@ -99,10 +99,18 @@ remove_address()
 	"${node[@]}" crm resource stop web-ip && eventually 60 has_no_address && "${node[@]}" crm configure delete web-ip
 }
 
+# Arranges the packaged programs like a build directory. A test cluster finds the daemons next to the agents' directory.
+copy_installed()
+{
+	mkdir installed && cp -r /usr/lib/ocf/resource.d/quorate installed/agents &&
+		cp -r ocf-metadata installed/metadata && mkdir installed/libexec &&
+		find /usr/libexec/quorate -maxdepth 1 -type f -exec cp -t installed/libexec {} +
+}
+
 # A three-node test cluster with the packaged agents.
 demo()
 {
-	LAB_AGENTS=/usr/lib/ocf/resource.d/quorate LAB_FENCES=$here/fences tests/lab/demo --address
+	LAB_AGENTS=$here/installed/agents LAB_FENCES=$here/fences tests/lab/demo --address
 }
 
 install_others()
@@ -133,8 +141,6 @@ ocf_tester()
 {
 	apt-get install -qy --no-install-recommends mariadb-server libxml2-utils qemu-system-x86 busybox-static \
 		ipvsadm cpio kmod xz-utils lz4 zstd strace || return
-	mkdir installed && cp -r /usr/lib/ocf/resource.d/quorate installed/agents &&
-		cp -r /usr/libexec/quorate installed/libexec && cp -r ocf-metadata installed/metadata || return
 	BUILD=$here/installed every_scene='' tests/conformance/test-ocf-tools test_ocf_tester | tee ocf-tester.log &&
 		BUILD=$here/installed tests/kernel/test-ipvs-ocf-tester | tee -a ocf-tester.log
 }
@@ -169,6 +175,7 @@ check_empty "removing the package without resources prints no warning" warnings 
 check "the package is reinstalled after its removal without resources" dpkg --install ./quorate_*.deb
 stop_cluster
 check "apt installs the quorate-doc package" install_others
+check "setup: the packaged programs are copied for the tests" copy_installed
 check "the demo script completes its virtual IP failovers, with and without fencing" demo
 rm -rf /run/quorate-lab
 check "ocf-tester passes on the installed agents" ocf_tester
