@@ -7,6 +7,7 @@
 #	set_variable NAME JSON         sets a variable of the group in $inventory; null removes it
 #	set_host NODE JSON             likewise for a host
 #	use_inventory NAME             replaces $inventory with the example inventories/NAME.yml
+#	require_emulated_api           ends the test unless $inventory directs the cloud agents at $emulated_api
 #	playbook NAME [ARGUMENT...]    runs a file or a collection's playbook; its output is in $work/output
 #	interrupted_at TASK NAME ...   runs a playbook, and interrupts it as Ctrl-C does when that task starts
 #	changed_tasks                  prints the number of changes in that output, for each host
@@ -18,6 +19,8 @@
 
 # shellcheck source-path=SCRIPTDIR source=systemd-cluster.sh
 . "${BASH_SOURCE[0]%/*}/systemd-cluster.sh"
+
+readonly emulated_api=https://192.0.2.254/digitalocean
 
 edit_inventory()
 {
@@ -41,6 +44,13 @@ set_variable()
 set_host()
 {
 	edit_inventory hosts "$@" || need "setup: the entry $1 is updated in the Ansible inventory" false
+}
+
+# floatip logs in with the fence device's parameters too.
+require_emulated_api()
+{
+	need "setup: both cloud agents are directed at the emulator" /usr/bin/python3 -c 'import sys, yaml
+assert yaml.safe_load(open(sys.argv[1]))["quorate"]["vars"]["quorate_fence_parameters"]["api_url"] == sys.argv[2]' "$inventory" "$emulated_api"
 }
 
 # Moves the fence device's credentials from the nodes to the controller.
