@@ -148,9 +148,14 @@ connect_node()
 
 boot_node()
 {
+	local lock
+
 	need_node "$1"
 	(
 		lock_power
+		# A node counts as off until its firmware has run, so fencing and a test could both start it.
+		exec {lock}>"$lab_dir/$1/boot.lock"
+		flock "$lock"
 		! node_on "$1" || fail "$1 is already on"
 		save_system "$1"
 		power_on "$1"
