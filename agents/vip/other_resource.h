@@ -7,7 +7,7 @@
  *
  * Pacemaker runs operations of different resources concurrently. The node lock serializes their
  * changes to shared kernel state: the addresses of a subnet, routes, rules and sysctls. An
- * operation never waits for the network while it holds the lock. Monitors do not take it.
+ * operation never waits for the network while it holds the lock. Monitors take it only for a repair.
  */
 #pragma once
 
@@ -28,7 +28,7 @@ struct other_resources {
 
 /*
  * Lists the other resources that are active in our network namespace, and rereads the snapshot's
- * addresses to do so. The caller holds the node lock. Returns 0, or -errno with the call's fault set.
+ * addresses to do so. A caller that acts on the list holds the node lock. Returns 0, or -errno with the call's fault set.
  */
 int other_resources_list_active(struct call *call, struct net_snapshot *snapshot,
 				struct other_resources *others);

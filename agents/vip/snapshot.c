@@ -3,7 +3,6 @@
 #include "vip/snapshot.h"
 
 #include <errno.h>
-#include <linux/if_addr.h>
 #include <string.h>
 
 #include "base/fault.h"
@@ -155,23 +154,14 @@ static bool has_remaining_secondaries(const struct addr_list *addrs, const bool 
 {
 	size_t i = hash_index_first(subnets, subnet_and_link_hash(addr));
 
-	for (; i < addrs->count; i = hash_index_next(subnets, i)) {
-		const struct addr *other = &addrs->items[i];
-
-		if (!selected[i] && other->ifindex == addr->ifindex &&
-		    other->inet.prefix == addr->inet.prefix &&
-		    inet_in_net(&other->inet, &addr->inet, addr->inet.prefix))
+	for (; i < addrs->count; i = hash_index_next(subnets, i))
+		if (!selected[i] && addr_shares_subnet(&addrs->items[i], addr))
 			return true;
-	}
 	return false;
 }
 
-/*
- * The first IPv4 address of a subnet on an interface is the primary, and the rest are secondaries. The kernel
- * deletes them with it unless the sysctl promote_secondaries is set, so this sets it temporarily.
- */
-static int delete_primary_keep_secondaries(struct net_snapshot *snapshot, const struct addr *addr,
-					   struct fault *fault)
+int delete_primary_keep_secondaries(struct net_snapshot *snapshot, const struct addr *addr,
+				    struct fault *fault)
 {
 	const struct link *link = net_snapshot_link(snapshot, addr->ifindex);
 	int all = 0, own = 0;
@@ -209,8 +199,7 @@ int delete_selected_addrs(struct net_snapshot *snapshot, const bool *selected, s
 	for (int primaries = 0; primaries <= 1; primaries++)
 		for (size_t i = 0; r >= 0 && i < addrs->count; i++) {
 			const struct addr *addr = &addrs->items[i];
-			const bool primary = addr->inet.family == AF_INET &&
-					     !(addr->flags & IFA_F_SECONDARY);
+			const bool primary = addr_is_ipv4_primary(addr);
 
 			if (!selected[i] || primary != primaries)
 				continue;

@@ -57,6 +57,13 @@ const struct link *net_snapshot_load_link_and_parent(struct net_snapshot *snapsh
 const struct link *net_snapshot_link_by_name(struct net_snapshot *snapshot, const char *name);
 
 /*
+ * Deletes a primary IPv4 address. The kernel deletes its secondaries too unless the sysctl promote_secondaries is set,
+ * so this sets it temporarily. The caller holds the node lock. Returns as addr_delete() does.
+ */
+int delete_primary_keep_secondaries(struct net_snapshot *snapshot, const struct addr *addr,
+				    struct fault *fault);
+
+/*
  * Deletes exactly the addresses that the array parallel to `addrs` selects, and adds their number to
  * *count unless that is NULL. The caller holds the node lock. Returns 0, or -errno with the fault set.
  */

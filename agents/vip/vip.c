@@ -2,7 +2,7 @@
 /*
  * The vip resource agent: one or more virtual IP addresses that move between cluster nodes.
  *
- * A monitor runs vip_observe(), vip_decide_state(), vip_repair_vipd() and vip_announce_or_save_routes(), in this order. A
+ * A monitor runs vip_observe(), vip_decide_state(), vip_repair() and vip_announce_or_save_routes(), in this order. A
  * healthy one needs a few netlink requests and starts no process. The role changes follow them,
  * with their steps in start.c and stop.c.
  *
@@ -26,6 +26,7 @@
 #include "ocf/call.h"
 #include "ocf/readiness.h"
 #include "ocf/role.h"
+#include "vip/address_order.h"
 #include "vip/addresses.h"
 #include "vip/config.h"
 #include "vip/health.h"
@@ -230,6 +231,7 @@ struct vip_observation {
 	/* The remaining members are filled in only by a monitor. */
 	struct readiness readiness; /* of an active instance */
 	struct link_list links_to_reannounce;
+	bool has_displaced_host_address;
 	enum vipd_health vipd_health; /* checked only with tickle_ack */
 	struct fault vipd_fault;
 	bool vipd_restart_failed; /* vipd_fault explains why */
@@ -257,6 +259,8 @@ static int monitor_active_instance(struct call *call, struct net_snapshot *snaps
 		if (placement_link_changed(&call->run_record, &snapshot->links.items[i]))
 			(void)link_list_add(&observed->links_to_reannounce,
 					    &snapshot->links.items[i]);
+	observed->has_displaced_host_address = !r && !call->is_probe &&
+					       address_order_is_wrong(call, snapshot);
 	return r;
 }
 
@@ -297,6 +301,7 @@ static int observe_role_state(struct call *call, const struct vip_config *config
 	if (!r && role_is_serving(state))
 		r = ipv6_addrlabel_verify(call, snapshot);
 	observed->readiness = (struct readiness){.level = READINESS_READY};
+	observed->has_displaced_host_address = false;
 	if (!r && role_is_serving(state) && !strcmp(call->action, "monitor"))
 		r = monitor_active_instance(call, snapshot, observed);
 	observed->state = r > 0 ? ROLE_FAILED : state;
@@ -342,8 +347,11 @@ static struct role_state_verdict vip_decide_state(const void *config, const void
 						  struct fault *fault)
 {
 	const struct vip_observation *observed = observation;
-	struct role_state_verdict decision = {.state = observed->state,
-					      .needs_repair = observed->vipd_health == VIPD_DOWN};
+	struct role_state_verdict decision = {
+		.state = observed->state,
+		.needs_repair = observed->has_displaced_host_address ||
+				observed->vipd_health == VIPD_DOWN,
+	};
 
 	if (observed->readiness.level != READINESS_READY)
 		decision.readiness = &observed->readiness;
@@ -356,10 +364,18 @@ static struct role_state_verdict vip_decide_state(const void *config, const void
 	return decision;
 }
 
-static int vip_repair_vipd(struct call *call, const void *config, void *observation)
+/* A failed repair fails the monitor only if the next observation finds an address damaged. */
+static int vip_repair(struct call *call, const void *config, void *observation)
 {
 	struct vip_observation *observed = observation;
 
+	if (observed->has_displaced_host_address && address_order_restore(call, config)) {
+		log_line(&call->log, LOG_WARNING, "cannot restore the order of the addresses: %s",
+			 call->fault.reason);
+		call->fault = FAULT_INIT;
+	}
+	if (observed->vipd_health != VIPD_DOWN)
+		return 0;
 	log_line(&call->log, LOG_WARNING, "restarting quorate-vipd (%s)",
 		 observed->vipd_fault.reason);
 	observed->vipd_restart_failed = vipd_start(call, &observed->vipd_fault) != 0;
@@ -561,7 +577,7 @@ static const struct role_ops vip_role_ops = {
 	.release_observation = vip_release_observation,
 	.observe = vip_observe,
 	.decide_state = vip_decide_state,
-	.repair = vip_repair_vipd,
+	.repair = vip_repair,
 	.publish_state = vip_announce_or_save_routes,
 	.ensure_active = vip_ensure_active,
 	.ensure_standby = vip_ensure_standby,

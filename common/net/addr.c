@@ -164,6 +164,17 @@ static int addr_change(struct netlink *netlink, unsigned int type, unsigned int 
 	return error;
 }
 
+bool addr_is_ipv4_primary(const struct addr *addr)
+{
+	return addr->inet.family == AF_INET && !(addr->flags & IFA_F_SECONDARY);
+}
+
+bool addr_shares_subnet(const struct addr *addr, const struct addr *other)
+{
+	return addr->ifindex == other->ifindex && addr->inet.prefix == other->inet.prefix &&
+	       inet_in_net(&addr->inet, &other->inet, other->inet.prefix);
+}
+
 int addr_add(struct netlink *netlink, const struct addr *addr, struct fault *fault)
 {
 	return addr_change(netlink, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addr, fault);

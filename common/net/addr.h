@@ -67,6 +67,12 @@ void addr_list_build_index(struct addr_list *list);
 const struct addr *addr_list_find_next(const struct addr_list *list, const struct inet *inet,
 				       int index, const struct addr *previous);
 
+/* Returns whether it is the first IPv4 address of its subnet on its interface. The others are its secondaries. */
+bool addr_is_ipv4_primary(const struct addr *addr);
+
+/* Returns whether both are on the same interface and in the same subnet, with the same prefix length. */
+bool addr_shares_subnet(const struct addr *addr, const struct addr *other);
+
 /*
  * Adds an address with all attributes in addr. Returns 0, ADDR_EXISTS, or -errno with the kernel's
  * reason in the fault.
