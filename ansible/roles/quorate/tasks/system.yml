@@ -79,6 +79,7 @@
     content: |
       [Network]
       KeepConfiguration=static
+      IgnoreCarrierLoss=30s
     mode: "0644"
   loop: "{{ quorate_node.unprotected_networks }}"
   notify: Reload systemd-networkd
