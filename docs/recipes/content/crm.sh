@@ -44,6 +44,7 @@ clone web-check-clone web-check meta interleave=true critical=false
 location check-needs-content web-check-clone rule -inf: site-current ne 1
 location nginx-needs-content nginx-clone rule -inf: site-current ne 1
 location source-serves site-clone rule \$role=Promoted 5000: web-ready eq 1 and defined master-site
+location source-awaits-check site-clone rule \$role=Promoted 5000: master-site eq 1000 and not_defined web-ready
 order nginx-before-check Optional: nginx-clone web-check-clone
 END
 

@@ -42,6 +42,7 @@ pcs -f new.cib resource clone web-check meta interleave=true critical=false
 pcs -f new.cib constraint location web-check-clone rule score=-INFINITY site-current ne 1
 pcs -f new.cib constraint location nginx-clone rule score=-INFINITY site-current ne 1
 pcs -f new.cib constraint location site-clone rule role=Promoted score=5000 web-ready eq 1 and defined master-site
+pcs -f new.cib constraint location site-clone rule role=Promoted score=5000 master-site eq 1000 and not_defined web-ready
 pcs -f new.cib constraint order start nginx-clone then start web-check-clone kind=Optional
 
 push_configuration

@@ -73,6 +73,7 @@ clone web-check-clone web-check meta interleave=true critical=false
 location check-needs-content web-check-clone rule -inf: site-current ne 1
 location nginx-needs-content nginx-clone rule -inf: site-current ne 1
 location source-serves site-clone rule \$role=Promoted 5000: web-ready eq 1 and defined master-site
+location source-awaits-check site-clone rule \$role=Promoted 5000: master-site eq 1000 and not_defined web-ready
 colocation check-with-visitors inf: web-check-clone visitors-clone
 order drain-first Optional: ( nginx-clone visitors-clone address balancer database ) web-check-clone
 order move-first Optional: ( address:start balancer:start database:start ) nginx-clone:stop symmetrical=false
