@@ -61,7 +61,7 @@ recipe_machine() {
 		/usr/lib/pacemaker/pacemaker-* /usr/share/pacemaker \
 		/usr/sbin/{corosync,corosync-quorumtool,corosync-cmapctl,pacemakerd,cibadmin,crm_attribute,crm_mon,crm_node} \
 		/usr/sbin/{crm_resource,crm_simulate,crmadmin,stonith_admin,attrd_updater,bridge} \
-		/usr/bin/{env,install,sleep,mount,umount,nsenter,unshare,realpath,stat,setsid,mawk} \
+		/usr/bin/{env,install,sleep,mount,umount,nsenter,unshare,realpath,stat,setsid,flock,mawk} \
 		"$BUILD/agents/vip" "$BUILD/libexec/quorate" "$BUILD/tests/lab/quorate" "${recipe_needs[@]}"
 	# RECIPES may come with the programs of a release that predates this daemon.
 	[[ -n ${RECIPES:-} && ! -e $BUILD/libexec/quorate-readyd ]] || kernel_needs "$BUILD/libexec/quorate-readyd"
