@@ -2,7 +2,7 @@
 
 #include "rsync/state/node_table.h"
 
-#define SCORE_CURRENT_SOURCE 1000
+#define SCORE_CURRENT_SOURCE 1000 /* the recipes' location rules compare with this value */
 #define SCORE_TARGET_BASE 10
 #define SCORE_PER_RANK 5
 #define SCORE_REJECTED_COPY (-1)
