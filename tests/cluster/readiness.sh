@@ -13,7 +13,7 @@ ip=10.0.0.10 gateway=10.0.0.20
 # held_by NODES [ADDRESS]
 held_by()
 {
-	held "${2:-$ip}" && [[ " $1 " == *" $REPLY "* ]]
+	held "${2:-$ip}" && echo "${2:-$ip} is on $REPLY" && [[ " $1 " == *" $REPLY "* ]]
 }
 
 # attribute NODE NAME PATTERN: the pattern "" means that it is not set.
@@ -40,7 +40,7 @@ nothing_is_published()
 
 all_is_well()
 {
-	held_by "${1:-n1}" && nothing_is_published
+	nothing_is_published && held_by "${1:-n1}"
 }
 
 # stops [RESOURCE]
