@@ -131,26 +131,6 @@ static bool status_shows_differing_tables(const struct context *ctx)
 	       context_has_buried_errant(ctx, NULL);
 }
 
-/*
- * Returns whether a MySQL replica has received a GTID of its own that the primary did not have at its promotion. An
- * administrator has then adopted an errant transaction with an empty one, which does not carry the change.
- */
-static bool source_has_adopted_errant_gtid(const struct context *ctx)
-{
-	const struct server_status *status = &ctx->status;
-	AUTO_STATUS struct server_status promoted = {.executed_gtids = GTID_SET_INIT(GTID_MYSQL)};
-
-	if (ctx->dialect->flavour != GTID_MYSQL || !context_mode(ctx)->has_linear_history ||
-	    ctx->datadir_state.server_state != STATE_REPLICATING ||
-	    !ctx->datadir_required_gtids.position ||
-	    status->last_own_gtid_from_source <= ctx->datadir_required_gtids.own_gtid_count)
-		return false;
-	return !gtid_parse(&promoted.executed_gtids,
-			   ctx->datadir_state.repl.promotion_min_position) &&
-	       status->last_own_gtid_from_source >
-		       status_count_gtids_from_uuid(&promoted, status->server_id_or_uuid);
-}
-
 int context_read_server_status(struct context *ctx)
 {
 	const struct crash_check check = context_crash_check(ctx);
@@ -166,8 +146,7 @@ int context_read_server_status(struct context *ctx)
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	if (!context_uses_replication(ctx))
 		return 0;
-	if (data_error_track(ctx) ||
-	    (source_has_adopted_errant_gtid(ctx) && context_suspect_data(ctx)))
+	if (data_error_track(ctx))
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	r = crash_check_running_server(&check, &ctx->data_unproven);
 	if (was_unproven || ctx->data_unproven) {

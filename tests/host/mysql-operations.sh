@@ -73,6 +73,11 @@ needs_rebuild() {
 	! agent 2 "$@" && grep 'tables may differ' "$WORK/said"
 }
 
+# shows_errant N: its watcher reports errant transactions.
+shows_errant() {
+	QUORATE_RUNDIR=$WORK/rundir$1 "$BUILD/libexec/quorate-mysql" status --json db | grep '"errant":[1-9]'
+}
+
 # has_received N PRIMARY
 has_received() {
 	sql "$1" 'SHOW SLAVE STATUS' | grep -w "$(sql "$2" 'SELECT @@gtid_binlog_pos')"

@@ -542,7 +542,7 @@ static int follow_after_verification(struct context *ctx, const struct config_no
 
 /*
  * An empty transaction on a MySQL primary adopts an errant GTID, but not its change. A replica that was connected then
- * receives that transaction (context_server.c). Any other one only finds that its GTID is no longer errant.
+ * receives that transaction (watcher/poll.c). Any other one only finds that its GTID is no longer errant.
  */
 static int suspect_adopted_errant_gtids(struct context *ctx, const struct server_status *theirs)
 {

@@ -568,7 +568,7 @@ static bool is_injected_gtid(const struct binlog_gap_check *check, const struct 
 	if (event->type != BINLOG_MYSQL_GTID || event->body_size <= BINLOG_UUID_SIZE)
 		return event->type == BINLOG_MYSQL_TAGGED_GTID;
 	binlog_format_uuid(event->body + 1, uuid);
-	return strcasecmp(uuid, check->own_uuid) != 0;
+	return check->rejects_own_gtids || strcasecmp(uuid, check->own_uuid) != 0;
 }
 
 int binlog_check_gaps_in_file(struct binlog_gap_check *check, struct binlog_reader *reader,

@@ -224,8 +224,9 @@ struct binlog_gap_check {
 	uint32_t own_server_id; /* a local transaction may skip numbers, and is errant anyway */
 	/* MySQL: if set, another server's GTID that a local session has committed counts as a gap. */
 	const char *own_uuid;
-	bool gtids_advanced; /* at least one transaction has advanced `last_gtids` */
-	bool found_gap;	     /* one of those transactions skipped a sequence number */
+	bool rejects_own_gtids; /* MySQL: so does a GTID of this server */
+	bool gtids_advanced;	/* at least one transaction has advanced `last_gtids` */
+	bool found_gap;		/* one of those transactions skipped a sequence number */
 };
 
 /*

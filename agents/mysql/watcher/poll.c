@@ -20,6 +20,8 @@
 #define ACK_STALL_THRESHOLD_MS 500
 #define APPLIER_STALL_THRESHOLD_MS 1500
 
+#define LOCAL_COMMIT "a local commit"
+
 #define ROW_CONFLICT_SCAN_TIMEOUT_MS 200 /* for reading logs, in one poll */
 
 /* Adds the values of the status variables that match the pattern to *ret_count. */
@@ -46,7 +48,33 @@ static int sum_status_vars(struct context *ctx, const char *pattern, long long *
  *
  * On MySQL, the administrator commits an empty transaction with the primary's GTID, while the applier is stopped. It
  * is logged with this server's ID. The log is scanned until replication has started again.
+ *
+ * A MySQL applier also skips the empty transaction with which the primary adopts an errant GTID. But a point-in-time
+ * recovery sends this server's GTIDs too, so their arrival counts only after a local commit.
  */
+
+static int suspect_skip(struct context *ctx, const char *since)
+{
+	context_log(ctx, LOG_WARNING,
+		    "this replica may have skipped transactions of the primary after %s", since);
+	/* A running monitor may already have checked the taint marker. */
+	ctx->status.has_repl_filter = true;
+	return context_suspect_data(ctx);
+}
+
+/* Returns whether a GTID of this server has arrived that the primary did not have at its promotion. */
+static bool new_own_gtid_has_arrived(const struct gtid_skip_detector *last,
+				     const struct context *ctx)
+{
+	const struct server_status *status = &ctx->status;
+	AUTO_STATUS struct server_status promoted = {.executed_gtids = GTID_SET_INIT(GTID_MYSQL)};
+
+	return status->last_own_gtid_from_source > last->last_own_gtid_from_source &&
+	       !gtid_parse(&promoted.executed_gtids,
+			   ctx->datadir_state.repl.promotion_min_position) &&
+	       status->last_own_gtid_from_source >
+		       status_count_gtids_from_uuid(&promoted, status->server_id_or_uuid);
+}
 
 /*
  * Reads the end of the binary log and the statement counters. The counters are read last, so that
@@ -82,6 +110,8 @@ static int gtid_skip_detector_read(struct context *ctx, struct gtid_skip_detecto
 	now->binlog_offset = rows_number(&log, 0, "Position", 0);
 	now->server_id = rows_number(&variables, 0, "id", 0);
 	now->scan_pending = !mariadb && !ctx->status.applying;
+	now->last_own_gtid_from_source = ctx->status.last_own_gtid_from_source;
+	now->has_errant = eligibility_errant_count(ctx) > 0;
 	return 0;
 }
 
@@ -93,8 +123,8 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;
 	struct binlog_gap_check check = {.last_gtids = &position,
 					 .own_server_id = (uint32_t)now->server_id,
-					 .own_uuid = mariadb ? NULL :
-							       ctx->status.server_id_or_uuid};
+					 .own_uuid = mariadb ? NULL : ctx->status.server_id_or_uuid,
+					 .rejects_own_gtids = new_own_gtid_has_arrived(last, ctx)};
 	struct logfile_access logs;
 	long long resets = 0;
 	int r = gtid_parse(&position, last->gtid_binlog_pos);
@@ -124,12 +154,7 @@ static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
 	r = sum_status_vars(ctx, "Com_reset", &resets);
 	if (r || resets != now->com_reset_count) /* the log was replaced while it was read */
 		return r;
-	context_log(ctx, LOG_WARNING,
-		    "this replica may have skipped transactions of the primary after %s",
-		    mariadb ? last->gtid_binlog_pos : "its applier had stopped");
-	/* A running monitor may already have checked the taint marker. */
-	ctx->status.has_repl_filter = true;
-	return context_suspect_data(ctx);
+	return suspect_skip(ctx, mariadb ? last->gtid_binlog_pos : LOCAL_COMMIT);
 }
 
 /*
@@ -142,6 +167,7 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 	const struct gtid_skip_detector last = *now;
 	const bool is_replica = context_uses_elections(ctx) && ctx->status.read_only &&
 				ctx->status.has_source;
+	bool may_have_adopted;
 	int r;
 
 	*now = (struct gtid_skip_detector){.server_pid = server};
@@ -159,9 +185,13 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 	 */
 	if (!ctx->status.may_vote || last.com_reset_count != now->com_reset_count)
 		*now->binlog_file = '\0';
-	if (!*last.binlog_file || !*now->binlog_file || last.server_pid != server ||
-	    (last.start_slave_count == now->start_slave_count && !last.scan_pending &&
-	     !now->scan_pending))
+	if (!*last.binlog_file || !*now->binlog_file || last.server_pid != server)
+		return 0;
+	may_have_adopted = new_own_gtid_has_arrived(&last, ctx);
+	if (may_have_adopted && last.has_errant)
+		return suspect_skip(ctx, LOCAL_COMMIT);
+	if (last.start_slave_count == now->start_slave_count && !last.scan_pending &&
+	    !now->scan_pending && !may_have_adopted)
 		return 0;
 	return gtid_skip_detector_scan(&last, now, ctx);
 }

@@ -53,6 +53,8 @@ struct gtid_skip_detector {
 	long long binlog_offset, server_id;
 	char gtid_binlog_pos[1024];		      /* read after the offset */
 	long long start_slave_count, com_reset_count; /* START SLAVE and RESET statements so far */
+	long long last_own_gtid_from_source;
+	bool has_errant;
 	bool scan_pending; /* MariaDB: nothing was logged since START SLAVE; MySQL: no applier runs */
 };
 
