@@ -393,6 +393,7 @@ bool status_has_data_error(const struct server_status *status)
 		1756,  /* MySQL: the parallel applier was stopped within a transaction */
 		1792,  /* read-only transaction */
 		13121, /* MySQL: cannot read the relay log */
+		13124, /* MySQL: cannot find the relay log, as after a restore */
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
