@@ -178,6 +178,9 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 		*now = last;
 		return r;
 	}
+	may_have_adopted = new_own_gtid_has_arrived(&last, ctx);
+	if (may_have_adopted && last.has_errant)
+		return suspect_skip(ctx, LOCAL_COMMIT);
 	/*
 	 * Removing errant transactions replaces the log twice under the same name, while
 	 * status.may_vote is false. An offset and a position from that time may belong to different
@@ -187,9 +190,6 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 		*now->binlog_file = '\0';
 	if (!*last.binlog_file || !*now->binlog_file || last.server_pid != server)
 		return 0;
-	may_have_adopted = new_own_gtid_has_arrived(&last, ctx);
-	if (may_have_adopted && last.has_errant)
-		return suspect_skip(ctx, LOCAL_COMMIT);
 	if (last.start_slave_count == now->start_slave_count && !last.scan_pending &&
 	    !now->scan_pending && !may_have_adopted)
 		return 0;
