@@ -117,14 +117,15 @@ static int gtid_skip_detector_read(struct context *ctx, struct gtid_skip_detecto
 
 /* Reads the log from where the previous check ended, and updates now->scan_pending. */
 static int gtid_skip_detector_scan(const struct gtid_skip_detector *last,
-				   struct gtid_skip_detector *now, struct context *ctx)
+				   struct gtid_skip_detector *now, struct context *ctx,
+				   bool may_have_adopted)
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(GTID_MARIADB);
 	const bool mariadb = ctx->dialect->flavour == GTID_MARIADB;
 	struct binlog_gap_check check = {.last_gtids = &position,
 					 .own_server_id = (uint32_t)now->server_id,
 					 .own_uuid = mariadb ? NULL : ctx->status.server_id_or_uuid,
-					 .rejects_own_gtids = new_own_gtid_has_arrived(last, ctx)};
+					 .rejects_own_gtids = may_have_adopted};
 	struct logfile_access logs;
 	long long resets = 0;
 	int r = gtid_parse(&position, last->gtid_binlog_pos);
@@ -193,7 +194,7 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 	if (last.start_slave_count == now->start_slave_count && !last.scan_pending &&
 	    !now->scan_pending && !may_have_adopted)
 		return 0;
-	return gtid_skip_detector_scan(&last, now, ctx);
+	return gtid_skip_detector_scan(&last, now, ctx, may_have_adopted);
 }
 
 /* Contact with the source ---------------------------------------------------------------------- */
