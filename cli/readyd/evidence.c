@@ -208,6 +208,8 @@ static void collect_resource(struct watched_resource *resource)
 	}
 	if (!resource->is_assessed || !resource->facts->agent)
 		return;
+	/* The agent or a previous daemon may have published a problem that has ended since. */
+	resource->had_problem |= !resource->is_reported && local_facts(resource)->unready;
 	resource->is_reported = true;
 	resource->had_problem |= !resource_report_is_ready(report);
 	accept_new_question(resource);
