@@ -222,6 +222,12 @@ in_node_net()
 	nsenter -t "$REPLY" -n -- "$@"
 }
 
+# mounted_or_off NODE PID
+mounted_or_off()
+{
+	[[ -e /proc/$2/root$mounts_done ]] || ! node_on "$1"
+}
+
 # The command exits with its caller, even though they are in different PID namespaces.
 exec_node()
 {
@@ -233,6 +239,8 @@ exec_node()
 	(($#)) || fail "exec $node: missing command"
 	pid=$REPLY
 	! systemd_nodes || enter_systemd_node "$node" "$pid" setpriv --pdeathsig TERM "$@"
+	until_true 60 mounted_or_off "$node" "$pid" || fail "exec $node: the node has not mounted its file systems"
+	need_power "$node"
 	[[ -d /proc/$pid/root$dir ]] || dir=/
 	exec nsenter -t "$pid" -m -u -i -n -p -- env -C "$dir" HOME=/run/home \
 		QUORATE_LAB="$lab_name" QUORATE_NODE="$node" setpriv --pdeathsig TERM "$@"

@@ -17,6 +17,7 @@
 source "${BASH_SOURCE[0]%/*}/../wait.sh"
 
 lab_root=/run/quorate-lab
+mounts_done=/run/lab-mounts-done # exists on a node once it no longer sees the host's /proc, /etc and /run
 
 fail()
 {
