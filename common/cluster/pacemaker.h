@@ -100,7 +100,10 @@ struct pacemaker_command pacemaker_cmd_show_next_transition(void);
 /* Cuts the node on which the primitive is to be promoted out of that output. Returns NULL if there is none. */
 const char *pacemaker_parse_promoted_node(char *output, const char *resource);
 
-/* Reports a failure of the resource on the node, as a failed monitor would. */
+/*
+ * Reports a failure of the resource on the node, as a failed monitor would. Between a cleanup and the next probe, it
+ * succeeds without a report, and leaves the failure to that probe.
+ */
 struct pacemaker_command pacemaker_cmd_fail_resource(const char *resource, const char *node);
 
 /* Deletes a transient attribute of any node. */

@@ -95,9 +95,21 @@ const char *pacemaker_parse_promoted_node(char *output, const char *resource)
 	return NULL;
 }
 
+/*
+ * Without a previous result, the controller records the failure with the call ID 999999999. It then remains the latest
+ * operation, and the scheduler recovers the resource again and again. The script's $1 is the resource, and $2 the node.
+ */
+#define NODE_WITHOUT_RESULT_XPATH                                                                  \
+	"/cib/status/node_state[@uname='$2'][not(lrm//lrm_resource[@id='$1']/*[@call-id >= 0])]"
+
 struct pacemaker_command pacemaker_cmd_fail_resource(const char *resource, const char *node)
 {
-	return COMMAND(CRM_RESOURCE_PATH, "--fail", "--resource", resource, "--node", node);
+	static const char script[] = CIBADMIN_PATH
+		" --query --xpath \"" NODE_WITHOUT_RESULT_XPATH "\" >/dev/null 2>&1 ||\n"
+		"exec " CRM_RESOURCE_PATH " --fail --resource \"$1\" --node \"$2\"";
+
+	return (struct pacemaker_command){CRM_RESOURCE_PATH,
+					  {"/bin/sh", "-c", script, "sh", resource, node}};
 }
 
 struct pacemaker_command pacemaker_cmd_delete_attribute_of(const char *name, const char *node)
