@@ -62,9 +62,10 @@ static void remember_faults(const struct situation *s, struct history *h)
 	if (s->is_ready)
 		h->failed_handover_count = 0;
 	h->ready_since_ms = since(s->is_ready, h->ready_since_ms, s->now_ms);
-	/* The administrator may have corrected the cause. */
+	/* The administrator may have corrected the cause of an existing failure, but not that of a later one. */
 	if (h->parameters_hash && h->parameters_hash != s->parameters_hash) {
-		h->problem_seen_ms = s->now_ms;
+		if (s->failures.has_failed)
+			h->problem_seen_ms = s->now_ms;
 		h->fault_count = 0;
 		h->has_retried_hard_error = false;
 	}

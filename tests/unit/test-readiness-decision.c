@@ -365,6 +365,24 @@ static void test_a_hard_error_is_retried_once_and_then_rarely(void **state)
 	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
 }
 
+static void test_a_changed_parameter_does_not_excuse_a_later_failure(void **state)
+{
+	struct situation s = failed(1, 0);
+	const struct failure_facts failures = s.failures;
+	struct history history = {.level = READINESS_READY};
+
+	s.is_stranded = s.any_is_stranded = false;
+	s.failures = (struct failure_facts){.has_failed = false};
+	for (int i = 0; i < 2; i++) {
+		s.parameters_hash++;
+		expect_no_step(&s, &history, 1000);
+	}
+	s.failures = failures;
+	expect_no_step(&s, &history, 60000);
+	s.parameters_hash++;
+	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
+}
+
 static void test_a_problem_between_two_decisions_explains_one_failure(void **state)
 {
 	struct situation s = failed(1, 0);
@@ -394,6 +412,7 @@ int main(void)
 		cmocka_unit_test(test_the_node_that_failed_last_retries),
 		cmocka_unit_test(test_a_node_with_an_old_failure_gets_a_turn),
 		cmocka_unit_test(test_a_hard_error_is_retried_once_and_then_rarely),
+		cmocka_unit_test(test_a_changed_parameter_does_not_excuse_a_later_failure),
 		cmocka_unit_test(test_a_problem_between_two_decisions_explains_one_failure),
 	};
 
