@@ -644,10 +644,13 @@ static int role_report_monitor_result(struct call *call, const void *config,
 		return r;
 	if (!call->is_probe && (is_standby || (state == ROLE_ABSENT && call->expects_stopped)))
 		readiness_report_idle(call, config);
-	if (state != ROLE_ABSENT)
+	if (state != ROLE_ABSENT && state != ROLE_FAILED)
 		role_publish_score(call, config, state);
 	if (role_publish_degraded(call, published ? call->fault.reason : NULL) && warning_only)
 		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	/* This comes last: a lower score starts a demotion, which kills this monitor and discards its result. */
+	if (state == ROLE_FAILED)
+		role_publish_score(call, config, state);
 	if (warning_only)
 		return role_exit_code(call,
 				      state == ROLE_ACTIVE_DEGRADED ? ROLE_ACTIVE : ROLE_STANDBY);

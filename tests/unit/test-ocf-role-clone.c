@@ -202,6 +202,19 @@ static void test_warning_on_promoted_instance_sets_degraded_attribute(void **sta
 	expect_told(fake, "web-degraded=- ");
 }
 
+static void test_failed_monitor_lowers_the_score_last(void **state)
+{
+	struct fake *fake = *state;
+
+	bring(fake, true);
+	fake_put(fake, "a", ROLE_ACTIVE_DEGRADED);
+	expect(fake, "monitor", OCF_DEGRADED_PROMOTED, "a is worn");
+	expect_told(fake, "web-degraded=a is worn ");
+	fake_put(fake, "a", ROLE_FAILED);
+	assert_int_equal(fake_act(fake, "monitor"), OCF_FAILED_PROMOTED);
+	expect_told(fake, "web-degraded=- web=5 ");
+}
+
 static void test_clears_node_attributes_set_by_an_earlier_release(void **state)
 {
 	static const char record[] =
@@ -450,6 +463,7 @@ int main(void)
 		TEST(test_monitor_maps_role_and_state_to_exit_code),
 		TEST(test_lagging_standby_sets_degraded_attribute),
 		TEST(test_warning_on_promoted_instance_sets_degraded_attribute),
+		TEST(test_failed_monitor_lowers_the_score_last),
 		TEST(test_clears_node_attributes_set_by_an_earlier_release),
 		TEST(test_monitor_repairs_broken_instance),
 		TEST(test_monitor_skips_repair_while_locked),
