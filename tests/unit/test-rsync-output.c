@@ -142,6 +142,10 @@ static void test_extracts_error_from_rsync_output(void **state)
 	     &report, &heard, 11);
 	assert_string_equal(report.error, "verify error:num=62:hostname mismatch");
 	rsync_output_release(&report);
+	hear("809B142B4F7F0000:error:0A000415:SSL routines:ssl3_read_bytes:sslv3 alert certificate expired:../ssl/record/rec_layer_s3.c:1601:SSL alert number 45\n",
+	     true, &report, &heard, 11);
+	assert_string_equal(report.error, "sslv3 alert certificate expired");
+	rsync_output_release(&report);
 	/* A name that looks like an item is one only on stdout. */
 	hear("/>f+++++++++ x\n", true, &report, &heard, 3);
 	assert_int_equal(report.non_deletion_count, 0);

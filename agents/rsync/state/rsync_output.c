@@ -111,10 +111,25 @@ static bool parse_missing_or_oversized(struct rsync_output *output, char *line)
 	return true;
 }
 
+/*
+ * Cuts the reason out of an OpenSSL error, "THREAD:error:CODE:LIBRARY:FUNCTION:REASON:FILE:LINE:DATA". The thread differs
+ * in each attempt, which would rewrite the node attribute that shows the error. Returns any other line unchanged.
+ */
+static char *shorten_openssl_error(char *line)
+{
+	int start = 0, end = 0;
+
+	(void)sscanf(line, "%*[0-9A-F]:error:%*[0-9A-F]:%*[^:]:%*[^:]:%n%*[^:]%n", &start, &end);
+	if (!end)
+		return line;
+	line[end] = '\0';
+	return line + start;
+}
+
 static void rsync_output_parse_message(struct rsync_output *output, bool errors, char *line)
 {
 	static const char files[] = "Number of files: ", created[] = "Number of created files: ";
-	const size_t length = strlen(line);
+	size_t length;
 
 	if (!strncmp(line, files, sizeof(files) - 1))
 		output->file_count = rsync_output_parse_number(line + sizeof(files) - 1);
@@ -132,6 +147,8 @@ static void rsync_output_parse_message(struct rsync_output *output, bool errors,
 	/* ssh frames its warning about a changed host key or an unprotected private key. */
 	if (!line[strspn(line, "@\r")])
 		return;
+	line = shorten_openssl_error(line);
+	length = strlen(line);
 	/* The cause follows the paths, which can be long. */
 	if (length < sizeof(output->error))
 		(void)snprintf(output->error, sizeof(output->error), "%.159s", line);
