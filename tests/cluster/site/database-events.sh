@@ -5,6 +5,8 @@
 
 # docs/mysql/health.md: clients of an unhealthy primary wait for about 20 s more than health_timeout, which is 20 s.
 readonly unhealthy_primary_seconds=50
+# The same page: if space is freed before health_timeout, the primary stays, and retries its write after 60 s.
+readonly full_disk_seconds=65
 
 # Relaxed flushing and MyISAM rely on a server that keeps running.
 commits_are_durable()
@@ -141,7 +143,7 @@ has_a_hung_database_server()
 
 has_a_full_database_disk()
 {
-	allow_failovers 1 "$unhealthy_primary_seconds"
+	allow_failovers 1 "$full_disk_seconds"
 	# shellcheck disable=SC2016 # expanded on the node
 	on "$node" sh -c 'fallocate -l $(($(stat -f -c "%a * %S" /var/lib/mysql) - 4000000)) /var/lib/filler' || return
 	fault_lasts $((2 * pause))
