@@ -158,6 +158,15 @@ node_make() {
 	echo "${*/#/db}" >"$WORK/members"
 }
 
+# node_empty N...: makes stopped nodes fresh installations, with accounts, but no database.
+node_empty() {
+	local n
+	for n in "$@"; do
+		echo 'DROP DATABASE app;' | mariadbd --no-defaults --datadir="$WORK/db$n" --user=mysql --bootstrap \
+			>>"$WORK/bootstrap.log" 2>&1
+	done
+}
+
 node_list() {
 	local n
 	for n in $SCENE_NODES; do

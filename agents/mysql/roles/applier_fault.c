@@ -80,12 +80,14 @@ void applier_fault_record_retry(struct context *ctx)
 int applier_fault_keep_data(struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
+	const bool has_errant = status->errant_count || (ctx->policy.saves_errant_before_copy &&
+							 context_has_buried_errant(ctx, NULL));
 	char cause[STAGING_KEEP_CAUSE_MAX] = "a comparison that did not pass";
 
 	if (ctx->config->resync == RESYNC_NONE || run_record_get(ctx->call, reinit_requested) ||
 	    (ctx->data_unproven && !ctx->data_tainted))
 		return 0;
-	if (status_has_data_error(status) && !status->errant_count)
+	if (status_has_data_error(status) && !has_errant)
 		(void)snprintf(cause, sizeof(cause), "error %lld (%.50s)", status->sql_errno,
 			       status_applier_error_summary(status));
 	else if (!ctx->data_tainted || !ctx->data_only_suspected)

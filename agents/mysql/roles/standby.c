@@ -327,7 +327,7 @@ static int refuse_if_tables_may_differ(struct context *ctx, const struct server_
 			   0;
 	}
 	if (ctx->dialect->flavour == GTID_MARIADB && ctx->policy.saves_errant_before_copy &&
-	    status_has_errant(&ctx->status, theirs))
+	    (status_has_errant(&ctx->status, theirs) || context_has_buried_errant(ctx, theirs)))
 		r = errant_scan_and_save(ctx, theirs);
 	return r ? r : context_fail(ctx, DIVERGED_TABLES, "%s", message);
 }
