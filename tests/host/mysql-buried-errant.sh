@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
-# settings: binlog_commit_wait_*
 #
 # Makes the applier of the MariaDB replica db2 commit transactions after an errant one. It needs mysql-operations.sh.
 
