@@ -40,7 +40,7 @@ bool describe_write_conflict(const struct cib *cib, const struct cluster_state *
 			     struct buf *reason)
 {
 	CIB_EACH_PRIMITIVE(database, cib)
-		if (has_write_conflict(state, database->id, node) &&
+		if (database->promotable && has_write_conflict(state, database->id, node) &&
 		    resource_follows(cib, links, id, database)) {
 			buf_addf(reason, "%s has a write conflict on %s", database->id, node);
 			return true;
