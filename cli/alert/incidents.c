@@ -23,17 +23,19 @@ static const struct kind_traits {
 	enum topic topic;
 	bool is_warning; /* an expected consequence of planned work, and of anything more serious */
 } kinds[PROBLEM_KIND_COUNT] = {
-	[PROBLEM_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE},
-	[PROBLEM_UNREADABLE] = {"unreadable", RUNS_OUTAGE},
-	[PROBLEM_DOWN] = {"down", RUNS_OUTAGE},
-	[PROBLEM_NODE_LOST] = {"node-lost", 1},
-	[PROBLEM_FAILURE] = {"failure", 1},
-	[PROBLEM_CERTIFICATE_EXPIRED] = {"certificate-expired", RUNS_OUTAGE, TOPIC_CERTIFICATE},
+	[PROBLEM_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[PROBLEM_UNREADABLE] = {"unreadable", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[PROBLEM_DOWN] = {"down", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[PROBLEM_NODE_LOST] = {"node-lost", 1, .topic = TOPIC_CLUSTER},
+	[PROBLEM_FAILURE] = {"failure", 1, .topic = TOPIC_CLUSTER},
+	[PROBLEM_CERTIFICATE_EXPIRED] = {"certificate-expired", RUNS_OUTAGE,
+					 .topic = TOPIC_CERTIFICATE},
 	[PROBLEM_NO_FAILOVER] = {"no-failover", RUNS_WARNING, .is_warning = true},
 	[PROBLEM_DEGRADED] = {"degraded", RUNS_WARNING, .is_warning = true},
-	[PROBLEM_BACKUP] = {"backup", RUNS_WARNING, TOPIC_BACKUP},
-	[PROBLEM_CERTIFICATE_EXPIRING] = {"certificate-expiring", RUNS_WARNING, TOPIC_CERTIFICATE},
-	[PROBLEM_PLANNED] = {"planned", RUNS_PLANNED},
+	[PROBLEM_BACKUP] = {"backup", RUNS_WARNING, .topic = TOPIC_BACKUP},
+	[PROBLEM_CERTIFICATE_EXPIRING] = {"certificate-expiring", RUNS_WARNING,
+					  .topic = TOPIC_CERTIFICATE},
+	[PROBLEM_PLANNED] = {"planned", RUNS_PLANNED, .topic = TOPIC_CLUSTER},
 };
 
 #define EACH_PROBLEM(item, table)                                                                  \
