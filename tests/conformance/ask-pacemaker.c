@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* ask-pacemaker QUESTION [ARGUMENT...]: prints the answer to a question of cluster/pacemaker.h, and its details. */
+/*
+ * ask-pacemaker QUESTION [ARGUMENT...]: prints the answer to a question of cluster/pacemaker.h, and its details.
+ * ask-pacemaker fail_resource RESOURCE NODE: executes that command, which contains a query of its own.
+ */
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/buf.h"
 #include "base/deadline.h"
@@ -10,6 +14,13 @@
 
 #define TIMEOUT_MS 60000
 #define EXIT_USAGE 2
+
+static _Noreturn void execute(struct pacemaker_command command)
+{
+	execv(command.argv[0], (char *const *)(void *)command.argv);
+	perror(command.argv[0]);
+	exit(EXIT_FAILURE);
+}
 
 static enum pacemaker_answer ask(int count, char **word, struct buf *details)
 {
@@ -29,6 +40,8 @@ static enum pacemaker_answer ask(int count, char **word, struct buf *details)
 		return pacemaker_node_is_member(word[1], &deadline);
 	if (count == 2 && !strcmp(word[0], "controller_responds"))
 		return pacemaker_controller_responds(word[1], &deadline);
+	if (count == 3 && !strcmp(word[0], "fail_resource"))
+		execute(pacemaker_cmd_fail_resource(word[1], word[2]));
 	(void)fputs("usage: ask-pacemaker QUESTION [ARGUMENT...]\n", stderr);
 	exit(EXIT_USAGE);
 }
