@@ -243,6 +243,11 @@ app() {
 	mariadb --no-defaults --protocol=tcp --host=127.0.0.1 --port="3310$1" -uapp -papp -BN app -e "$2" 2>&1
 }
 
+# watcher_pids NODE [PGREP OPTION]
+watcher_pids() {
+	pgrep "${@:2}" -f "quorate-mysql daemon $WORK/rundir$1/"
+}
+
 # Watchers and agents also open the file briefly, to find the holder of the lock.
 server() {
 	local pid name
