@@ -65,11 +65,12 @@ has_a_full_disk()
 fill_content_disk()
 {
 	affects 'application*'
-	! has_database || allow_failovers 1 "$full_disk_seconds"
+	! has_database || allow_failovers 1 "$unhealthy_primary_seconds"
 	flock "$work/journal.log-lock" "$TOP/tests/lab/lab" exec "$node" -- bash -c "
 		fallocate -l \$((\$(df -k --output=avail /srv | tail -n 1) - 8192))K /srv/filler
-		! cat /dev/zero >>/srv/filler && sleep $pause; quorate-rsync status site; rm /srv/filler" && return
-	lab wait online "$node" "$recovery_seconds" && on "$node" rm -f /srv/filler # it was fenced
+		! cat /dev/zero >>/srv/filler && sleep $pause; quorate-rsync status site; rm /srv/filler" ||
+		{ lab wait online "$node" "$recovery_seconds" && on "$node" rm -f /srv/filler; } || return # it was fenced
+	! has_database || allow_write_retry
 }
 
 # Administrative operations.

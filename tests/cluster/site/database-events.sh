@@ -141,13 +141,21 @@ has_a_hung_database_server()
 	signal_server CONT || :
 }
 
+# Call it when the node's disk has space again. The retry excuses the longer wait only if no failover has happened.
+allow_write_retry()
+{
+	if on "$node" crm_resource --resource db --locate | grep -E ": $node (Promoted|Master)"; then
+		allow_failovers "$failovers" "$full_disk_seconds"
+	fi
+}
+
 has_a_full_database_disk()
 {
-	allow_failovers 1 "$full_disk_seconds"
+	allow_failovers 1 "$unhealthy_primary_seconds"
 	# shellcheck disable=SC2016 # expanded on the node
 	on "$node" sh -c 'fallocate -l $(($(stat -f -c "%a * %S" /var/lib/mysql) - 4000000)) /var/lib/filler' || return
 	fault_lasts $((2 * pause))
-	until_true 60 on "$node" rm -f /var/lib/filler
+	until_true 60 on "$node" rm -f /var/lib/filler && allow_write_retry
 }
 
 # A wrong firewall rule silently drops the database's traffic with the other nodes. Clients and Corosync still pass.
