@@ -194,7 +194,8 @@ do_cib_option_then_crash()
 {
 	local saved
 
-	saved=$(ledger) && evacuate "${replicas[@]}" && await_commits || return
+	# The previous step may have deleted the option, which the primary restores within about 10 s.
+	await 30 ledger && saved=$(ledger) && evacuate "${replicas[@]}" && await_commits || return
 	if [[ $1 == rollback ]]; then
 		at crm_attribute --name db-quorate-ledger --update "$saved"
 	else
