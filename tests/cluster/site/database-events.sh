@@ -144,7 +144,7 @@ has_a_hung_database_server()
 # Call it when the node's disk has space again. The retry excuses the longer wait only if no failover has happened.
 allow_write_retry()
 {
-	if on "$node" crm_resource --resource db --locate | grep -E ": $node (Promoted|Master)"; then
+	if despite_cleanup on "$node" crm_resource --resource db --locate | grep -E ": $node (Promoted|Master)"; then
 		allow_failovers "$failovers" "$full_disk_seconds"
 	fi
 }
