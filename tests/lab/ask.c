@@ -3,14 +3,16 @@
  * ask [-p MS] ADDRESS...: queries which node holds each address (see question.h), every MS ms
  * (default 20). Prints the changes until it is killed or its stdout is closed:
  *
- * 	AT ADDRESS NODE GAP     NODE answered, GAP ms after the previous answer (0 if none);
- * 	                        printed for the first answer, a new node, and after an outage
- * 	AT ADDRESS - -          outage: no answer since AT
+ * 	AT ADDRESS NODE GAP LOST   NODE answered, GAP ms after the previous answer (0 if none), and
+ * 	                           LOST queries in between have had no answer; printed for the
+ * 	                           first answer, a new node, and after an outage
+ * 	AT ADDRESS - - -           outage: no answer since AT
  *
  * AT is Unix time in ms, comparable with a shell's clock. Gaps are measured with the monotonic
  * clock.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <netdb.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -36,6 +38,7 @@ struct target {
 	int fd;
 	long long answered; /* ms, monotonic; 0 before the first answer */
 	long long at;	    /* the same moment as Unix time in ms */
+	uint64_t number;    /* of the last answered query */
 	bool silent;
 	char node[sizeof(((struct answer *)NULL)->node)];
 };
@@ -84,15 +87,18 @@ static void target_answered(struct target *target, const struct answer *answer)
 {
 	long long now = steady_now();
 	long long gap = target->answered ? now - target->answered : 0;
+	uint64_t lost = answer->number > target->number ? answer->number - target->number - 1 : 0;
 	bool another = strcmp(answer->node, target->node) != 0;
 
 	target->answered = now;
 	target->at = wall_now();
+	target->number = answer->number;
 	target->silent = false;
 	if (!another && gap < SILENCE)
 		return;
 	memcpy(target->node, answer->node, sizeof(target->node));
-	printf("%lld %s %s %lld\n", target->at, target->address, target->node, gap);
+	printf("%lld %s %s %lld %" PRIu64 "\n", target->at, target->address, target->node, gap,
+	       lost);
 }
 
 static void target_read(struct target *target)
@@ -113,7 +119,7 @@ static void target_check(struct target *target)
 	if (!target->answered || target->silent || steady_now() - target->answered < SILENCE)
 		return;
 	target->silent = true;
-	printf("%lld %s - -\n", target->at, target->address);
+	printf("%lld %s - - -\n", target->at, target->address);
 }
 
 static int pace_open(long long ms)

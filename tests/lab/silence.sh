@@ -5,9 +5,10 @@
 # output (see ask.c):
 #   holder[ADDRESS]   the node that answers; "-" during an outage, "" before the first answer
 #   gap[ADDRESS]      the longest outage in ms since forget_gaps
+#   dropped[ADDRESS]  the queries that these outages left unanswered; a busy machine only delays them
 # on_answer and on_silence are called for each line, with ADDRESS AT NODE GAP.
 
-declare -A holder gap
+declare -A holder gap dropped
 history=
 servers=()
 asker=
@@ -44,13 +45,13 @@ forget_gaps()
 	local address
 
 	for address in "${addresses[@]}"; do
-		gap[$address]=0
+		gap[$address]=0 dropped[$address]=0
 	done
 }
 
 take_line()
 {
-	local moment=$1 address=$2 node=$3 ms=$4
+	local moment=$1 address=$2 node=$3 ms=$4 lost=$5
 
 	history+="${history:+$'\n'}$address $moment $node"
 	holder[$address]=$node
@@ -59,6 +60,7 @@ take_line()
 		return
 	fi
 	((ms <= ${gap[$address]:-0})) || gap[$address]=$ms
+	dropped[$address]=$((${dropped[$address]:-0} + lost))
 	on_answer "$address" "$moment" "$node" "$ms"
 }
 
