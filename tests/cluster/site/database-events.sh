@@ -141,10 +141,15 @@ has_a_hung_database_server()
 	signal_server CONT || :
 }
 
+is_a_primary()
+{
+	on "$1" crm_resource --resource db --locate | grep -E ": $1 (Promoted|Master)"
+}
+
 # Call it when the node's disk has space again. The retry excuses the longer wait only if no failover has happened.
 allow_write_retry()
 {
-	if despite_cleanup on "$node" crm_resource --resource db --locate | grep -E ": $node (Promoted|Master)"; then
+	if despite_cleanup is_a_primary "$node"; then
 		allow_failovers "$failovers" "$full_disk_seconds"
 	fi
 }
