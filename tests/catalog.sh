@@ -66,7 +66,7 @@ in_tiers() {
 	! has_known_tiers "$1"
 }
 
-# Tests in these suites start a test cluster, except for the matrices of cloud faults.
+# Tests in these suites start a test cluster. The matrices of cloud faults count as one, because their bursts are as heavy.
 uses_cluster() {
-	[[ $1 == @(cluster|long)/* && $1 != long/test-@(floatip|fence-cloud)-faults && ${priority_of[$1]} != low ]]
+	[[ $1 == @(cluster|long)/* && ${priority_of[$1]} != low ]]
 }
