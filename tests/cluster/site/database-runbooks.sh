@@ -202,9 +202,11 @@ remove_third_node()
 	local one
 
 	on n1 crm_standby --node n3 --update on && rest &&
-		on n1 crm_resource --resource db --set-parameter node_list --parameter-value "n1=192.0.2.1 n2=192.0.2.2" &&
+		by_administrator n3 'save_environment; systemctl stop pacemaker corosync' &&
 		on n1 cibadmin --force --delete-all --xpath "//primitive[@id='power-n3'] | //rsc_location[@rsc='power-n3']" &&
-		by_administrator n3 'save_environment; systemctl stop pacemaker corosync' || return
+		rest &&
+		on n1 crm_resource --resource db --set-parameter node_list --parameter-value "n1=192.0.2.1 n2=192.0.2.2" &&
+		rest || return
 	for one in n1 n2; do
 		on "$one" perl -0pi -e 's/\tnode \{\n\t\tname: n3\n.*?\}\n//s' /etc/corosync/corosync.conf || return
 	done
