@@ -145,8 +145,9 @@ node_make() {
 	for n in "$@"; do
 		rm -rf "${WORK:?}/lib$n"
 		scene_options "$n" >"$WORK/db$n.cnf"
-		mkdir -p "$WORK/run$n" "$WORK/rundir$n"
-		chown mysql:mysql "$WORK/run$n"
+		# A server that starts deletes all temporary tables in its TMPDIR, so no two may share one.
+		mkdir -p "$WORK/run$n" "$WORK/rundir$n" "$WORK/tmp$n"
+		chown mysql:mysql "$WORK/run$n" "$WORK/tmp$n"
 		if [[ -z ${SCENE_FS:-} ]]; then
 			cp -a "$WORK/template" "$WORK/db$n"
 		elif ! node_install "$n"; then
@@ -189,7 +190,7 @@ agent_environment() {
 		OCF_RESKEY_socket="$WORK/run$n/sock" OCF_RESKEY_pid="$WORK/run$n/pid"
 		OCF_RESKEY_log="$WORK/run$n/log" OCF_RESKEY_node_list="$(node_list)"
 		OCF_RESKEY_replication_user=repl OCF_RESKEY_replication_passwd_file="$WORK/secret"
-		QUORATE_STATEDIR="$WORK/lib$n" HA_LOGFILE="$WORK/log$n" "${SCENE_PARAMETERS[@]}"
+		QUORATE_STATEDIR="$WORK/lib$n" HA_LOGFILE="$WORK/log$n" TMPDIR="$WORK/tmp$n" "${SCENE_PARAMETERS[@]}"
 	)
 }
 
