@@ -4,12 +4,21 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <regex.h>
 #include <string.h>
+#include <sys/stat.h>
 
+#include "base/file.h"
+#include "base/line.h"
+#include "base/untrusted_dir.h"
+
+#define PERSISTED_FILE_BYTES_MAX (1U << 20)
+#define START_OPTIONS_PATTERN                                                                      \
+	"((super_)?read_only|relay_log_(purge|recovery)|skip_(replica|slave)_start|"               \
+	"rpl_semi_sync_(source|master)_enabled)"
 #define PERSISTED_START_OPTIONS_QUERY                                                              \
 	"SELECT variable_name AS name FROM performance_schema.persisted_variables "                \
-	"WHERE variable_name RLIKE '^((super_)?read_only|relay_log_(purge|recovery)|"              \
-	"skip_(replica|slave)_start|rpl_semi_sync_(source|master)_enabled)$'"
+	"WHERE variable_name RLIKE '^" START_OPTIONS_PATTERN "$'"
 
 struct settings_check_scope live_settings_scope(const struct context *ctx,
 						const struct dialect *dialect)
@@ -76,14 +85,50 @@ int live_settings_correct(struct context *ctx, const struct rows *variables)
 	return result;
 }
 
+static int read_persisted_file(const char *datadir, struct buf *text)
+{
+	AUTO_CLOSE int fd = -1;
+	char path[PATH_MAX];
+	struct stat home;
+	int r;
+
+	if (stat(datadir, &home) < 0)
+		return -errno;
+	(void)STR_CONCAT(path, datadir, "/mysqld-auto.cnf");
+	r = file_open_as_user(path, home.st_uid, &fd);
+	return r ? r : file_read_fd(fd, PERSISTED_FILE_BYTES_MAX, text);
+}
+
+/*
+ * Avoids the query where possible. While it waits behind a stalled GRANT, it holds a mutex that blocks the
+ * process list, and the watcher needs that list to end the stall.
+ */
+static bool start_option_may_be_persisted(const char *datadir)
+{
+	AUTO_BUF struct buf text = BUF_INIT;
+	const int r = read_persisted_file(datadir, &text);
+	regex_t key;
+	bool found;
+
+	if (r == -ENOENT)
+		return false;
+	if (r || regcomp(&key, "\"" START_OPTIONS_PATTERN "\" *:", REG_EXTENDED | REG_NOSUB))
+		return true;
+	found = text.length && !regexec(&key, text.data, 0, NULL, 0);
+	regfree(&key);
+	return found;
+}
+
 int live_settings_reset_persisted(struct context *ctx)
 {
 	AUTO_ROWS struct rows persisted = ROWS_INIT;
 	int r = 0;
 
+	if (ctx->dialect->flavour != GTID_MYSQL ||
+	    !start_option_may_be_persisted(ctx->config->datadir))
+		return 0;
 	/* An account that cannot read the list is no obstacle. */
-	if (ctx->dialect->flavour == GTID_MYSQL &&
-	    context_query(ctx, &persisted, PERSISTED_START_OPTIONS_QUERY))
+	if (context_query(ctx, &persisted, PERSISTED_START_OPTIONS_QUERY))
 		context_log_and_clear_fault(ctx, LOG_DEBUG);
 	for (size_t i = 0; !r && i < rows_count(&persisted); i++) {
 		const char *name = rows_get_or_empty(&persisted, i, "name");
