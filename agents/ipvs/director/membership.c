@@ -214,10 +214,11 @@ static void membership_update_quorum(struct membership *m)
 					 m->quorum_loss_reason);
 		log_line(m->log, LOG_WARNING, "this node lost cluster quorum: %s",
 			 m->quorum_loss_reason);
-	}
-	/* QUORUM_STATE_UNCONFIRMED is not logged, so neither is the recovery from it. */
-	if (m->quorum_state == QUORUM_STATE_HELD && before != QUORUM_STATE_UNCONFIRMED)
+		m->has_logged_quorum = false;
+	} else if (m->quorum_state == QUORUM_STATE_HELD && !m->has_logged_quorum) {
 		log_line(m->log, LOG_INFO, "this node has cluster quorum");
+		m->has_logged_quorum = true;
+	}
 }
 
 static void on_quorum_change(unsigned int events, const struct quorum_status *view, void *data)

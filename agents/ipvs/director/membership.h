@@ -78,6 +78,7 @@ struct membership {
 	void (*on_change)(void *data); /* called when quorum or membership changes */
 	void *callback_data;
 	enum quorum_state quorum_state;
+	bool has_logged_quorum; /* since the start or the last loss */
 	char quorum_loss_reason[128];
 	struct peers *peers;
 	struct quorum *quorum_client;
