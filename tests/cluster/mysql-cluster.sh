@@ -125,14 +125,16 @@ hard_agent()
 	chmod 711 "$work"
 }
 
+monitor_timeout=15s
+
 add_database()
 {
 	at pcs resource create db ocf:quorate:mysql datadir="$datadir" config=/var/log/db.cnf \
 		log=/var/log/db.log ${binary:+"binary=$binary"} "node_list=n1=192.0.2.1:3307 n2=192.0.2.2:3307 n3=192.0.2.3:3307" \
 		replication_user=repl replication_passwd_file=/var/log/repl.secret retire_timeout="$retire" \
 		op start timeout=60s stop timeout=60s promote timeout=60s demote timeout=60s \
-		notify timeout=20s monitor interval="${monitors% *}" timeout=15s \
-		monitor interval="${monitors#* }" timeout=15s role=Promoted \
+		notify timeout=20s monitor interval="${monitors% *}" timeout="$monitor_timeout" \
+		monitor interval="${monitors#* }" timeout="$monitor_timeout" role=Promoted \
 		promotable promoted-max=1 notify=true
 }
 

@@ -54,7 +54,7 @@ mysql_scene() {
 	mount -t tmpfs -o mode=755 tmpfs /run
 	WORK=/run/scene
 	mkdir "$WORK"
-	# For the servers, which run as another user. Temporary tables are named after the PID, and servers of
+	# For servers that a test starts without the agent. Temporary tables are named after the PID, and servers of
 	# concurrent tests can have the same PID.
 	mkdir -m 1777 "$WORK/tmp"
 	export TMPDIR=$WORK/tmp
