@@ -79,6 +79,8 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	if (!end)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
+	if (!strcmp(name, ".")) /* the top directory is never deleted */
+		item.kind = CHANGE_DIRECTORY;
 	output->non_deletion_count += item.kind != CHANGE_DELETED;
 	item.path = name;
 	if (output->on_item && !strcmp(name, "."))
