@@ -79,13 +79,16 @@ static void rsync_output_parse_item(struct rsync_output *output, char *line)
 	if (!end)
 		end = strchr(name, '\0');
 	end[end - name > 1 && end[-1] == '/' ? -1 : 0] = '\0';
-	if (!strcmp(name, ".")) /* the top directory is never deleted */
-		item.kind = CHANGE_DIRECTORY;
+	if (!strcmp(name, ".")) { /* the top directory is never deleted */
+		const struct rsync_output_item top = {.kind = CHANGE_DIRECTORY, .path = ""};
+
+		output->non_deletion_count++;
+		if (output->on_item)
+			output->on_item(&top, output->callback_data);
+		return;
+	}
 	output->non_deletion_count += item.kind != CHANGE_DELETED;
 	item.path = name;
-	if (output->on_item && !strcmp(name, "."))
-		output->on_item(&(struct rsync_output_item){.kind = CHANGE_DIRECTORY, .path = ""},
-				output->callback_data);
 	emit_item(output, &item);
 }
 
