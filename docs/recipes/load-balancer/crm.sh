@@ -18,7 +18,7 @@ set_resource_defaults 100
 crm_configure <<END
 property stonith-enabled=true
 
-primitive balancer ocf:quorate:ipvs params config=${config@Q} ip_forward=1 \
+primitive balancer ocf:quorate:ipvs params config=${config@Q} ip_forward=1 expire_nodest_conn=1 \
 	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
 	op monitor interval=10s timeout=20s op monitor interval=11s timeout=20s role=Promoted
