@@ -384,6 +384,7 @@ void event_promote(struct world *w, struct node *n)
 	const struct node *voting[NODES_MAX] = {NULL};
 	enum election_outcome outcome = ELECTION_NOT_IN_SYNC;
 	struct node_names voters = {.count = 0};
+	AUTO_STATUS struct server_status own = {.lag_s = 0};
 	const struct election_vote *best = NULL;
 	struct fault fault = FAULT_INIT;
 	struct datadir_facts facts;
@@ -394,13 +395,17 @@ void event_promote(struct world *w, struct node *n)
 	repl = agent_read_repl_state(w, n);
 	event_freeze(w, n);
 	facts = agent_facts(w, n, &repl);
+	node_status(w, n, &own);
 	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++) {
 		struct election_vote *vote = &votes[voters.count];
 		AUTO_STATUS struct server_status status = {.lag_s = 0};
 
-		if (!agent_answers(n, o) || (o != n && !world_random(w, 8)))
+		if (!agent_answers(n, o) || (o != n && !w->loses_no_votes && !world_random(w, 8)))
 			continue;
 		node_status(w, o, &status);
+		if (!node_names_has(&repl.sync_set, o->name) &&
+		    (!status.has_source || strcmp(w->nodes[o->data.source].name, repl.primary)))
+			status_exclude_abandoned_history(&status, &own.received_gtids);
 		memcpy(vote->node, o->name, sizeof(o->name));
 		vote->epoch = repl.epoch;
 		vote->position_final = o == n || (o->may_vote && server_state_may_vote(o->state));

@@ -77,6 +77,7 @@ struct world {
 	struct repl_state latest; /* for the checks only */
 	struct repl_state option, saved_option;
 	bool crashes_leave_doubt; /* a crash may leave the tables unproven */
+	bool loses_no_votes;
 	unsigned seed;
 	struct world_counts counts;
 };

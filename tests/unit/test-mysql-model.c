@@ -65,6 +65,7 @@ static bool recovers_without(const struct world *now, int lost)
 	static struct world w;
 
 	w = *now;
+	w.loses_no_votes = true; /* a lost vote would hide a voter that blocks the election */
 	if (lost >= 0) {
 		w.nodes[lost].state = STATE_DOWN;
 		w.nodes[lost].gone = w.nodes[lost].off = true;

@@ -134,6 +134,21 @@ static int votes_query_status(struct context *ctx, const struct config_node *nod
 	return 0;
 }
 
+/* Returns whether the node may still hold errant transactions of an earlier epoch. */
+static bool voter_may_have_abandoned_history(const struct context *ctx, const char *node)
+{
+	return context_mode(ctx)->has_linear_history && context_is_in_sync_set(ctx) &&
+	       !node_names_has(&ctx->repl.sync_set, node);
+}
+
+static bool source_is_former_primary(const struct context *ctx, const struct server_status *status)
+{
+	for (size_t i = 0; i < ctx->nodes.count; i++)
+		if (replicates_from(status, &ctx->nodes.nodes[i]))
+			return strcmp(ctx->nodes.nodes[i].name, ctx->repl.primary) != 0;
+	return false;
+}
+
 /*
  * Queries the server's current position. The vote counts if the server can receive no further
  * acknowledged commits and its position includes all that it has acknowledged (`may_vote` in
@@ -153,6 +168,9 @@ static void query_voter(struct context *ctx, const struct config_node *node, str
 		*ctx->fault = FAULT_INIT;
 		return;
 	}
+	if (voter_may_have_abandoned_history(ctx, node->name) &&
+	    (!status.has_source || source_is_former_primary(ctx, &status)))
+		status_exclude_abandoned_history(&status, &ctx->status.received_gtids);
 	if (status.errant_count || status_has_data_error(&status))
 		(void)node_names_add(&votes->errant_nodes, node->name);
 	if (voter_stopped_committing(&status))
@@ -250,6 +268,15 @@ static bool report_is_final_vote(const struct context *ctx, const struct peer_re
 		(order == GTID_EQUAL || order == GTID_SUBSET));
 }
 
+/* A watcher counts only the errant transactions that were written on its replica. */
+static bool report_may_include_errant(const struct context *ctx, const struct peer_report *report)
+{
+	return report->errant_count ||
+	       (report->vote.epoch < ctx->repl.epoch &&
+		voter_may_have_abandoned_history(ctx, report->vote.node) &&
+		!gtid_contains(&ctx->status.received_gtids, &report->vote.received_gtids));
+}
+
 /* Collects all votes, the local one first. A later call renews those that did not count. */
 static void votes_collect(struct context *ctx, struct votes *votes)
 {
@@ -269,8 +296,8 @@ static void votes_collect(struct context *ctx, struct votes *votes)
 		const char *node = ctx->nodes.nodes[i].name;
 		const struct peer_report *report = votes_find_report(votes, node);
 
-		if (!report || !report_is_final_vote(ctx, report) || report->errant_count ||
-		    !strcmp(node, ctx->local_node))
+		if (!report || !report_is_final_vote(ctx, report) ||
+		    report_may_include_errant(ctx, report) || !strcmp(node, ctx->local_node))
 			continue;
 		votes_add(ctx, votes, node, true, &report->vote.received_gtids)->may_lack_commits =
 			report->vote.may_lack_commits && report->vote.epoch >= ctx->repl.epoch;

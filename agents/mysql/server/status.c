@@ -297,6 +297,31 @@ int status_exclude_errant_mysql(struct server_status *status, const struct gtid_
 	return r ? r : gtid_subtract(&status->received_gtids, &local, &status->received_gtids);
 }
 
+void status_exclude_abandoned_history(struct server_status *status, const struct gtid_set *history)
+{
+	struct gtid_set *received = &status->received_gtids;
+	long long self = 0;
+	size_t kept = 0;
+
+	if (status_has_received(status, history))
+		return;
+	if (status->has_source) {
+		received->range_count = 0;
+		return;
+	}
+	/* This may also be a replica whose source was reset, so keep what it has received. */
+	if (received->flavour == GTID_MYSQL) {
+		status_filter_by_uuid(received, status->server_id_or_uuid, false);
+		return;
+	}
+	if (num_parse(status->server_id_or_uuid, 0, UINT32_MAX, &self))
+		return;
+	for (size_t i = 0; i < received->range_count; i++)
+		if (received->ranges[i].server_id != self)
+			received->ranges[kept++] = received->ranges[i];
+	received->range_count = kept;
+}
+
 bool status_has_received(const struct server_status *status, const struct gtid_set *position)
 {
 	if (!gtid_contains(&status->received_gtids, position))

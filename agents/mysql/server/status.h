@@ -131,6 +131,13 @@ void status_filter_by_uuid(struct gtid_set *set, const char *uuid, bool matching
 int status_exclude_errant_mysql(struct server_status *status, const struct gtid_set *known);
 
 /*
+ * For a former primary, or a server whose source is one: removes that primary's transactions from
+ * status->received_gtids if the server lacks part of `history`, the position of an in-sync node. The cluster
+ * has then continued without it, so each of them is in `history` or errant. Only valid with a single primary.
+ */
+void status_exclude_abandoned_history(struct server_status *status, const struct gtid_set *history);
+
+/*
  * Returns whether the server has received the transactions of `position`, and not different ones
  * with the same sequence numbers.
  */
