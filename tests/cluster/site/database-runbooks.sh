@@ -170,7 +170,7 @@ has_its_replicas_verified()
 	primary=$REPLY
 	open_runbook verifying-replicas
 	root_sql "$primary" <<<"DROP USER IF EXISTS checksum@'%'" && follow "$primary" 'CREATE USER' &&
-		follow "$primary" --recursion-method
+		follow "$primary" 'SHOW GRANTS' && follow "$primary" --recursion-method
 }
 
 # join_as_new_machine PEER: the node has its name and address, the packages and the site's option file, and nothing else.
