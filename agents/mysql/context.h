@@ -195,6 +195,9 @@ int context_require_latest_repl_state(struct context *ctx);
 /* Reads ctx->partition_members. Returns -EPERM if this partition has no quorum. */
 int context_require_quorum(struct context *ctx);
 
+/* Returns whether the node has left ctx->partition_members, and is not known to be down. */
+bool context_node_is_unclean(const struct context *ctx, const char *node);
+
 /* Deletes the node attribute that shows this node's stored replication state. Called at a stop. */
 void context_unpublish_repl_state(struct context *ctx);
 

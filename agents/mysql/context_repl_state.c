@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/untrusted_dir.h"
+#include "cluster/pacemaker.h"
 
 /*
  * Saves the replication state on this node's disk, and returns whether the file changed. A failure
@@ -79,6 +80,12 @@ int context_require_quorum(struct context *ctx)
 {
 	return query_partition_members(MAKE_REPL_STORE(ctx), &ctx->nodes.names,
 				       &ctx->partition_members);
+}
+
+bool context_node_is_unclean(const struct context *ctx, const char *node)
+{
+	return !node_names_has(&ctx->partition_members, node) &&
+	       pacemaker_node_is_down(node, &ctx->deadline) != PACEMAKER_YES;
 }
 
 void context_unpublish_repl_state(struct context *ctx)

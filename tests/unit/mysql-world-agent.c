@@ -327,6 +327,10 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 {
 	struct repl_state next = repl_state_next_epoch(repl, n->name, voters);
 
+	for (const struct node *o = w->nodes; o < w->nodes + w->count; o++)
+		if (repl->epoch && w->count > 2 && o->cut_off && !o->off &&
+		    node_names_has(&repl->ack_nodes, o->name) && strcmp(o->name, repl->primary))
+			(void)repl_state_add_ack_node(&next, n->name, o->name);
 	assert_true(agent_drain(n));
 	agent_mark(n, repl->epoch, &n->data.received, n->data.applied);
 	n->data.source = -1;
@@ -340,7 +344,7 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 		return;
 	n->data.unproven = false;
 	n->state = STATE_PRIMARY;
-	n->requires_ack = next.ack_nodes.count > 1;
+	n->requires_ack = voters->count > 1;
 	n->data.unacked_from = n->data.applied;
 	w->counts.promotions++;
 	w->counts.cold_promotions += repl->freshness != FRESHNESS_CURRENT;

@@ -12,7 +12,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "cluster/pacemaker.h"
 #include "mysql/roles/dual.h"
 #include "mysql/server/process.h"
 #include "mysql/state/store.h"
@@ -259,10 +258,9 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 	for (size_t i = 0; !r && i < ctx->repl.ack_nodes.count; i++) {
 		const char *node = ctx->repl.ack_nodes.names[i];
 
-		if (!node_names_has(&ctx->partition_members, node) &&
-		    strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
+		if (strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
 		    !node_names_has(&facts->nodes_unable_to_ack, node) &&
-		    pacemaker_node_is_down(node, &ctx->deadline) != PACEMAKER_YES)
+		    context_node_is_unclean(ctx, node))
 			(void)node_names_add(&facts->unclean_nodes, node);
 	}
 	return r;

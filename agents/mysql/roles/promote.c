@@ -602,6 +602,23 @@ static int promote_accept_unproven_data(struct context *ctx)
 	return crash_check_accept_data(&check);
 }
 
+/*
+ * A replica that is cut off and not fenced stays in acks: its receiver can reconnect and acknowledge without
+ * its agent. That matters only if a third node can be elected without it.
+ */
+static void keep_unclean_replicas(const struct context *ctx, struct repl_state *next)
+{
+	if (!ctx->repl.epoch || ctx->nodes.count < 3)
+		return;
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const char *node = ctx->nodes.nodes[i].name;
+
+		if (node_names_has(&ctx->repl.ack_nodes, node) &&
+		    strcmp(node, ctx->repl.primary) != 0 && context_node_is_unclean(ctx, node))
+			(void)repl_state_add_ack_node(next, next->primary, node);
+	}
+}
+
 /* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */
 static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 {
@@ -616,6 +633,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	for (size_t i = 0; i < votes->count; i++)
 		(void)node_names_add(&ctx->no_newer_repl_state_nodes, votes->list[i].node);
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->no_newer_repl_state_nodes);
+	keep_unclean_replicas(ctx, &next);
 	repl_state_set_promotion_min(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;
@@ -638,7 +656,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		r = dual_conflict_set_placeholder_source(ctx);
 	if (!r && unproven)
 		r = promote_accept_unproven_data(ctx);
-	return r ? r : source_set_semisync(ctx, next.ack_nodes.count > 1);
+	return r ? r : source_set_semisync(ctx, votes->count > 1);
 }
 
 static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
