@@ -169,7 +169,6 @@ class Run:
         if self.profile == 'snapshot':  # such files in the previous snapshot are saved when it is pruned
             self.work.apply(self.work.deploy, 0)
             self.check()
-        self.local.renamed.clear()
 
     def protected(self) -> None:
         """Puts excluded files and a mount into random directories of the target, and renames one parent for sure."""
@@ -252,6 +251,7 @@ class Run:
                 for name in self.work.random.sample(rounds, len(rounds)):
                     self.work.log = [f'round: {name}, source: {self.source.name}']
                     getattr(self, name)()
+                    self.local.forget_displaced_renames()
                     self.played += 1
                     if visitor.problem:
                         raise Violation(f'invariant 4: {visitor.problem}')

@@ -291,6 +291,10 @@ class LocalWorkload:
         yield
         self.renamed.update(before, inodes())
 
+    def forget_displaced_renames(self) -> None:
+        """A renamed copy stays in place, and so remains a local file, if the source has made the same rename."""
+        self.renamed &= {os.lstat(name).st_ino for name in walk(self.tree / 'random')}
+
     def rename(self, path: Path, new: Path, _: bytes) -> None:
         with self.renaming(path, new):
             rename(path, new, RENAME_NOREPLACE)
