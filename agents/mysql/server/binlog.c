@@ -289,9 +289,15 @@ static int binlog_reader_read_encrypted(struct binlog_reader *reader, int64_t si
 	return 0;
 }
 
-int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
+static bool binlog_reader_cannot_decrypt(const struct binlog_reader *reader)
 {
 	const struct logfile_access *logs = reader->logfile_access;
+
+	return reader->encrypted && !(logs && logs->decrypting_connection);
+}
+
+int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_event)
+{
 	int r = reader->position ? 0 : reader_init_and_check_magic(reader);
 	const int64_t size = r ? r : binlog_reader_event_size(reader, reader->position);
 	const uint8_t *header = NULL;
@@ -299,6 +305,8 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 
 	if (size <= 0)
 		return (int)size;
+	if (binlog_reader_cannot_decrypt(reader))
+		return -EOPNOTSUPP;
 	*ret_event = (struct binlog_event){.position = reader->position};
 	length = MIN((size_t)size - BINLOG_EVENT_HEADER_SIZE, BINLOG_EVENT_BODY_MAX);
 	r = reader->encrypted ? binlog_reader_read_encrypted(reader, size, ret_event) :
@@ -315,7 +323,7 @@ int binlog_reader_next(struct binlog_reader *reader, struct binlog_event *ret_ev
 						   .body_size = length};
 	reader->encrypted |= ret_event->type == BINLOG_MARIADB_START_ENCRYPTION;
 	reader->position += (uint64_t)size;
-	return reader->encrypted && !(logs && logs->decrypting_connection) ? -EOPNOTSUPP : 1;
+	return binlog_reader_cannot_decrypt(reader) ? -EOPNOTSUPP : 1;
 }
 
 void binlog_reader_skip_to(struct binlog_reader *reader, uint64_t offset)
