@@ -342,6 +342,7 @@ static void agent_become_primary(struct world *w, struct node *n, const struct r
 	agent_write_repl_state(w, n, &next);
 	if (!world_random(w, 10))
 		return;
+	agent_mark(n, next.epoch, &n->data.received, n->data.applied);
 	n->data.unproven = false;
 	n->state = STATE_PRIMARY;
 	n->requires_ack = voters->count > 1;

@@ -249,6 +249,30 @@ static void test_replaced_primary_acknowledges_no_commit(void **state)
 	check_safety(&w, 0, 0);
 }
 
+/* The crash precedes the primary's first poll, and recovery cuts off commits from before its promotion. */
+static void test_primary_that_crashed_before_its_first_poll_may_vote(void **state)
+{
+	static struct world w;
+	struct node *crashed = &w.nodes[0], *successor = &w.nodes[1];
+
+	start_in_sync(&w);
+	w.loses_no_votes = true;
+	event_demote(&w, crashed);
+	elect(&w, crashed);
+	for (int i = 0; i < ATTEMPTS; i++) {
+		event_follow(&w, &w.nodes[i % w.count]);
+		event_reconcile(&w, crashed);
+	}
+	event_crash(&w, crashed);
+	event_freeze(&w, &w.nodes[2]);
+	elect(&w, successor);
+
+	crashed->data.applied = crashed->data.received.length = 0;
+	crashed->data.unacked_from = -1;
+	event_start(&w, crashed);
+	assert_true(crashed->may_vote);
+}
+
 /* The node loses power just after receiving a commit, and the primary may crash before it notices. */
 static void lose_power_after_commit(struct world *w, struct node *n)
 {
@@ -382,6 +406,7 @@ int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_replaced_primary_acknowledges_no_commit),
+		cmocka_unit_test(test_primary_that_crashed_before_its_first_poll_may_vote),
 		cmocka_unit_test(test_copied_datadir_does_not_prove_node_is_in_sync),
 		cmocka_unit_test(
 			test_failover_loses_no_commit_after_cib_edit_drops_replica_from_sync_set),

@@ -652,6 +652,9 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 				    ctx->dialect->semisync_replica_prefix);
 	if (!r)
 		r = sync_set_store(ctx, &next);
+	/* After a crash, a watermark of the previous epoch would suggest restored data: see data_may_vote(). */
+	if (!r)
+		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 	if (!r && ctx->repl.conflict == CONFLICT_HELD)
 		r = dual_conflict_set_placeholder_source(ctx);
 	if (!r && unproven)
