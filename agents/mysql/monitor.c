@@ -91,6 +91,31 @@ static int observe_server(struct observation *o)
 	return context_connect_read_status_within(ctx, o->server_pid, deadline_left_ms(&wait));
 }
 
+/* Sets o->server_pid and o->query_error, and replaces the context of an earlier call. */
+static void find_and_query_server(struct observation *o)
+{
+	struct context *ctx = &o->ctx;
+	const struct mysql_config *config = ctx->config;
+	struct call *call = ctx->call;
+
+	context_close(ctx);
+	*ctx = (struct context){.config = config, .call = call};
+	call->fault = FAULT_INIT;
+	o->query_error = 0;
+	o->server_pid = process_find(config);
+	if (!o->server_pid)
+		return;
+	(void)signal(SIGPIPE, SIG_IGN);
+	o->query_error = context_open(ctx, call, config);
+	if (!o->query_error)
+		o->query_error = observe_server(o);
+	/* A KILL by the administrator or a concurrent watcher monitor is not a server failure. */
+	if (o->query_error == -ECONNRESET) {
+		*ctx->fault = FAULT_INIT;
+		o->query_error = observe_server(o);
+	}
+}
+
 static bool test_table_is_unreadable(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
@@ -125,6 +150,24 @@ static bool startup_makes_progress(struct call *call, pid_t server)
 	return true;
 }
 
+/* Finds out whether a server that is down or does not answer is being started. */
+static void observe_pending_start(struct observation *o)
+{
+	struct call *call = o->ctx.call;
+
+	if (o->server_pid && run_record_get(call, in_crash_recovery)) {
+		o->server_start_pending =
+			(o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
+			(o->trigger == TRIGGER_OTHER_ACTION ||
+			 startup_makes_progress(call, o->server_pid));
+	} else if (!o->server_pid || o->query_error == -ECONNREFUSED) {
+		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
+		/* The watcher may have finished a start since the server was queried. */
+		if (!o->server_start_pending)
+			find_and_query_server(o);
+	}
+}
+
 static enum storage_state observe_storage(const struct observation *o)
 {
 	if (o->trigger == TRIGGER_OTHER_ACTION || !run_record_get(o->ctx.call, role))
@@ -132,10 +175,6 @@ static enum storage_state observe_storage(const struct observation *o)
 	return watcher_client_query_storage(o->ctx.call);
 }
 
-/*
- * Finds out whether a server that does not answer has a reason. A primary's silence is not added up:
- * under overload it may miss every short wait, and still answer a monitor.
- */
 static void observe_rebuild_safety(struct observation *o)
 {
 	struct context *ctx = &o->ctx;
@@ -146,19 +185,16 @@ static void observe_rebuild_safety(struct observation *o)
 	o->rebuild_is_safe = !o->rebuild_obstacle;
 }
 
+/*
+ * Finds out whether a server that does not answer has a reason. A primary's silence is not added up:
+ * under overload it may miss every short wait, and still answer a monitor.
+ */
 static void observe_unresponsive(struct observation *o)
 {
 	const struct context *ctx = &o->ctx;
 	struct call *call = ctx->call;
 	int spare_ms; /* the time that would remain after another query */
 
-	if (o->server_pid && run_record_get(ctx->call, in_crash_recovery))
-		o->server_start_pending =
-			(o->query_error == -ECONNREFUSED || o->query_error == -ETIMEDOUT) &&
-			(o->trigger == TRIGGER_OTHER_ACTION ||
-			 startup_makes_progress(call, o->server_pid));
-	else if (!o->server_pid || o->query_error == -ECONNREFUSED)
-		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 	if (o->query_error != -EUSERS)
 		o->storage_state = observe_storage(o);
 	if (o->query_error != -ETIMEDOUT || o->trigger == TRIGGER_OTHER_ACTION ||
@@ -184,7 +220,6 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	context_close(ctx);
 	*o = (struct observation){.ctx = {.config = config, .call = call},
 				  .trigger = TRIGGER_OTHER_ACTION,
-				  .server_pid = process_find(config),
 				  .statedir_is_read_only = statedir_is_read_only(),
 				  .watcher_start_fault = o->watcher_start_fault};
 	if (context_is_action(ctx, "monitor"))
@@ -192,22 +227,13 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	else if (context_is_action(ctx, WATCHER_MONITOR_ACTION))
 		o->trigger = TRIGGER_MONITOR_BY_WATCHER;
 	if (context_server_in_repair(call)) {
-		o->server_pid = 0;
 		o->server_start_pending = watcher_client_query_bool(call, QUERY_RECOVERY_RUNNING);
 		o->storage_state = observe_storage(o);
 		return context_open(ctx, call, config);
 	}
-	if (o->server_pid) {
-		(void)signal(SIGPIPE, SIG_IGN);
-		o->query_error = context_open(ctx, call, config);
-		if (!o->query_error)
-			o->query_error = observe_server(o);
-		/* A KILL by the administrator or a concurrent watcher monitor is not a server failure. */
-		if (o->query_error == -ECONNRESET) {
-			*ctx->fault = FAULT_INIT;
-			o->query_error = observe_server(o);
-		}
-	}
+	find_and_query_server(o);
+	if (!o->server_pid || o->query_error)
+		observe_pending_start(o);
 	if (!o->server_pid || o->query_error) {
 		observe_unresponsive(o);
 		return o->storage_state && !o->server_pid ? context_open(ctx, call, config) : 0;
