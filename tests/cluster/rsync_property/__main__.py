@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Callable
 
 from node import Node, Violation, wait_until_clear
-from operations import LARGE, SIZES, LocalWorkload, Workload, is_directory, remove
+from operations import LARGE, SIZES, LocalWorkload, Workload, is_directory, remove, stamp
 from oracle import EXCLUDED, RELEASE_FILES, Visitor, Witness, difference, excluded_files, local_records, picture, read
 
 PROFILES = {'inotify': {}, 'fanotify': {'fanotify': 'yes'}, 'snapshot': {'mode': 'snapshot', 'keep': '1'},
@@ -98,11 +98,23 @@ class Run:
         for action in actions:
             action()
 
+    def may_hold_twin(self, name: str) -> bool:
+        """Returns whether the target may have another version of the file with the same size and time."""
+        original, copy = self.source.tree / name, self.target.tree / name
+        return self.work.has_twin(str(original)) and os.path.isfile(copy) and stamp(original) == stamp(copy)
+
+    def check_synchronized(self) -> None:
+        """A comparison cannot find a twin. It is replaced when the source announces it, which may be after the sync."""
+        self.target.sync()
+        wanted = picture(self.source.tree)
+        twins = set(filter(self.may_hold_twin, wanted))
+        if problem := difference('invariant 5: sync succeeded', wanted, self.target.tree, twins):
+            raise Violation(problem)
+        wait_until_clear(lambda: difference('invariant 5: a twin was not replaced', wanted, self.target.tree))
+
     def check(self, excused: Callable[[str], bool] = lambda _: False) -> None:
         """Checks invariants 1, 2, 5 and 7. A path that is excused may be saved without a local write."""
-        self.target.sync()
-        if problem := difference('invariant 5: sync succeeded', picture(self.source.tree), self.target.tree):
-            raise Violation(problem)
+        self.check_synchronized()
         if found := excluded_files(self.target.tree):
             raise Violation(f'invariant 2: excluded files were replicated: {found}')
         self.check_displaced()
