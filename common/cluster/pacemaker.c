@@ -197,3 +197,22 @@ enum pacemaker_answer pacemaker_controller_responds(const char *node,
 
 	return tool_succeeds(argv, deadline, NULL) ? PACEMAKER_YES : PACEMAKER_UNKNOWN;
 }
+
+/* Questions to the fencer ---------------------------------------------------------------------- */
+
+enum pacemaker_answer pacemaker_fencing_is_pending(const char *target, const char *origin,
+						   const struct deadline *deadline)
+{
+	/* Without --verbose, it lists only the last success. */
+	const char *const argv[] = {STONITH_ADMIN_PATH, "--history",	   target,
+				    "--verbose",	"--output-as=xml", NULL};
+	AUTO_BUF struct buf events = BUF_INIT, attribute = BUF_INIT;
+
+	buf_addf(&attribute, " origin=\"%s\"", origin);
+	if (buf_error(&attribute) || !tool_succeeds(argv, deadline, &events))
+		return PACEMAKER_UNKNOWN;
+	for (char *rest = events.data, *event; (event = strsep(&rest, "\n"));)
+		if (strstr(event, " status=\"pending\"") && strcasestr(event, attribute.data))
+			return PACEMAKER_YES;
+	return PACEMAKER_NO;
+}

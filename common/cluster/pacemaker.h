@@ -52,6 +52,10 @@ enum pacemaker_answer pacemaker_node_is_member(const char *node, const struct de
 enum pacemaker_answer pacemaker_controller_responds(const char *node,
 						    const struct deadline *deadline);
 
+/* Has `origin` requested the fencing of `target`, without a result so far? */
+enum pacemaker_answer pacemaker_fencing_is_pending(const char *target, const char *origin,
+						   const struct deadline *deadline);
+
 /* Command lines -------------------------------------------------------------------------------- */
 
 /* It borrows the strings from which it was built. */

@@ -9,6 +9,7 @@
 #define CRM_NODE_PATH "/usr/sbin/crm_node"
 #define CRM_RESOURCE_PATH "/usr/sbin/crm_resource"
 #define CRM_SIMULATE_PATH "/usr/sbin/crm_simulate"
+#define STONITH_ADMIN_PATH "/usr/sbin/stonith_admin"
 
 #define CRM_EX_CONFIG 78
 #define CRM_EX_NOSUCH 105

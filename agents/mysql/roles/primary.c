@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "cluster/pacemaker.h"
 #include "mysql/roles/dual.h"
 #include "mysql/server/process.h"
 #include "mysql/state/store.h"
@@ -22,6 +23,7 @@
 #define DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS                                                        \
 	2000 /* so that both primaries do not react concurrently */
 #define LOCAL_SERVER_TIMEOUT_MS 1000
+#define FENCER_QUERY_TIMEOUT_MS 1000
 #define RECONNECT_SETTLE_MS 500
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
@@ -314,6 +316,24 @@ static bool must_drain_relay_log(const struct context *ctx)
 	return dual_primary_step(ctx, DUAL_ON_STATE_STORED) == DUAL_STEP_DRAIN;
 }
 
+/*
+ * When two nodes split, each requests the fencing of the other. The requests still run if the nodes meet again, so
+ * this node can lose power until its own has a result. Another node's request is ignored: it may never get one.
+ */
+static bool must_await_fencing(struct context *ctx)
+{
+	const struct deadline deadline = deadline_capped(&ctx->deadline, FENCER_QUERY_TIMEOUT_MS);
+	struct node_names others = ctx->partition_members;
+
+	node_names_remove(&others, ctx->local_node);
+	if (others.count != 1 || pacemaker_fencing_is_pending(others.names[0], ctx->local_node,
+							      &deadline) != PACEMAKER_YES)
+		return false;
+	context_log(ctx, LOG_WARNING, "commits keep waiting until the fencing of %s has ended",
+		    others.names[0]);
+	return true;
+}
+
 /* The cluster may have split while the state was written, so membership is checked again. */
 static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_facts *facts)
 {
@@ -350,6 +370,8 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
+	if (facts.acks_were_already_required && !plan.requires_ack && must_await_fencing(ctx))
+		return 0;
 	if (!node_names_has_all(&before, &plan.next_state.sync_set))
 		repl_state_set_promotion_min(&plan.next_state, &seen.primary_position);
 	r = sync_set_store(ctx, &plan.next_state);
@@ -381,7 +403,7 @@ static int second_primary_take_sync_set(struct context *ctx, struct sync_set_fac
 	const int r = primary_observe_membership(ctx, facts);
 	struct repl_state next;
 
-	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
+	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts) || must_await_fencing(ctx))
 		return r;
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->repl.ack_nodes);
 	return sync_set_store(ctx, &next);
