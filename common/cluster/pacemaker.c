@@ -59,6 +59,22 @@ static bool tool_succeeds(const char *const argv[], const struct deadline *deadl
 	       !(output && buf_error(output));
 }
 
+/* Repeats a request that gets no reply, until the deadline. */
+static int run_cib_request(const char *const argv[], const struct deadline *deadline,
+			   struct buf *output, int *ret_status)
+{
+	int r;
+
+	do {
+		const struct deadline attempt = deadline_capped(deadline, CIB_ATTEMPT_TIMEOUT_MS);
+
+		if (output)
+			buf_clear(output);
+		r = pacemaker_run(argv, &attempt, output, ret_status);
+	} while (r == -ETIMEDOUT && !deadline_passed(deadline));
+	return r;
+}
+
 /* Questions about the CIB ---------------------------------------------------------------------- */
 
 /* An XPath 1.0 string has no escape for its delimiter. */
@@ -89,13 +105,7 @@ static enum pacemaker_answer cib_selects(const struct deadline *deadline, struct
 	va_end(arguments);
 	if (length < 0 || length >= PACEMAKER_XPATH_MAX)
 		return PACEMAKER_UNKNOWN;
-	do {
-		const struct deadline attempt = deadline_capped(deadline, CIB_ATTEMPT_TIMEOUT_MS);
-
-		if (xml)
-			buf_clear(xml);
-		r = pacemaker_run(argv, &attempt, xml, &status);
-	} while (r == -ETIMEDOUT && !deadline_passed(deadline));
+	r = run_cib_request(argv, deadline, xml, &status);
 	if (r || (xml && buf_error(xml)))
 		return PACEMAKER_UNKNOWN;
 	if (!status)
@@ -196,6 +206,16 @@ enum pacemaker_answer pacemaker_controller_responds(const char *node,
 	const char *const argv[] = {CRMADMIN_PATH, "--status", node, "--timeout=2s", NULL};
 
 	return tool_succeeds(argv, deadline, NULL) ? PACEMAKER_YES : PACEMAKER_UNKNOWN;
+}
+
+/* This update changes nothing. Like every update, it is confirmed only after Corosync has delivered it. */
+void pacemaker_await_stable_membership(const struct deadline *deadline)
+{
+	const char *const argv[] = {CIBADMIN_PATH, "--modify", "--scope=status",
+				    "--xml-text=<status/>", NULL};
+	int status;
+
+	(void)run_cib_request(argv, deadline, NULL, &status);
 }
 
 /* Questions to the fencer ---------------------------------------------------------------------- */

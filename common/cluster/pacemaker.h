@@ -52,6 +52,12 @@ enum pacemaker_answer pacemaker_node_is_member(const char *node, const struct de
 enum pacemaker_answer pacemaker_controller_responds(const char *node,
 						    const struct deadline *deadline);
 
+/*
+ * Waits until Corosync has passed a message to every member, or has dropped those that it cannot reach. Gives up
+ * silently at the deadline.
+ */
+void pacemaker_await_stable_membership(const struct deadline *deadline);
+
 /* Has `origin` requested the fencing of `target`, without a result so far? */
 enum pacemaker_answer pacemaker_fencing_is_pending(const char *target, const char *origin,
 						   const struct deadline *deadline);

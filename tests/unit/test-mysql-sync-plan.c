@@ -46,6 +46,16 @@ static void test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_pee
 	assert_plan(PAIR, &facts, "a", false);
 }
 
+static void test_primary_keeps_waiting_for_acks_while_fencing_is_pending(void **state)
+{
+	const struct sync_set_facts facts = {.acks_were_already_required = true,
+					     .commit_acks_stalled = true,
+					     .has_majority = true,
+					     .fencing_is_pending = true};
+
+	assert_plan(PAIR, &facts, "a,b", true);
+}
+
 static void test_primary_commits_without_acks_after_peer_has_stopped(void **state)
 {
 	const struct sync_set_facts facts = {.acks_were_already_required = true,
@@ -83,6 +93,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_primary_without_majority_keeps_waiting_for_acks_of_unfenced_peer),
+		TEST(test_primary_keeps_waiting_for_acks_while_fencing_is_pending),
 		TEST(test_primary_commits_without_acks_after_peer_has_stopped),
 		TEST(test_only_caught_up_replica_stays_in_sync_set_when_other_replica_stops),
 		TEST(test_replica_joins_sync_set_only_once_commits_require_acks),

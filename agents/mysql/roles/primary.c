@@ -334,10 +334,24 @@ static bool must_await_fencing(struct context *ctx)
 	return true;
 }
 
+/*
+ * Renews the facts for sync_plan_may_skip_acks(). A split can stall commits before Corosync has detected it. A
+ * replica that left the in-sync set for that reason could not take over if this node were fenced.
+ */
+static int primary_confirm_membership(struct context *ctx, struct sync_set_facts *facts)
+{
+	int r;
+
+	pacemaker_await_stable_membership(&ctx->deadline);
+	r = primary_observe_membership(ctx, facts);
+	facts->fencing_is_pending = !r && must_await_fencing(ctx);
+	return r;
+}
+
 /* The cluster may have split while the state was written, so membership is checked again. */
 static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_facts *facts)
 {
-	const int r = primary_observe_membership(ctx, facts);
+	const int r = primary_confirm_membership(ctx, facts);
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
@@ -370,8 +384,12 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 	if (r)
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
-	if (facts.acks_were_already_required && !plan.requires_ack && must_await_fencing(ctx))
-		return 0;
+	if (facts.acks_were_already_required && !plan.requires_ack) {
+		r = primary_confirm_membership(ctx, &facts);
+		if (r)
+			return r;
+		plan = sync_plan_make(&ctx->repl, &facts);
+	}
 	if (!node_names_has_all(&before, &plan.next_state.sync_set))
 		repl_state_set_promotion_min(&plan.next_state, &seen.primary_position);
 	r = sync_set_store(ctx, &plan.next_state);
@@ -400,10 +418,10 @@ static bool node_has_failed(const struct sync_set_facts *facts, const char *node
 /* Only the first of two primaries maintains the in-sync set. The second takes that over in a new epoch. */
 static int second_primary_take_sync_set(struct context *ctx, struct sync_set_facts *facts)
 {
-	const int r = primary_observe_membership(ctx, facts);
+	const int r = primary_confirm_membership(ctx, facts);
 	struct repl_state next;
 
-	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts) || must_await_fencing(ctx))
+	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->repl.ack_nodes);
 	return sync_set_store(ctx, &next);

@@ -9,7 +9,7 @@ bool sync_plan_may_skip_acks(const struct repl_state *repl, const struct sync_se
 	for (size_t i = 0; !facts->has_majority && i < facts->unclean_nodes.count; i++)
 		if (node_names_has(&repl->ack_nodes, facts->unclean_nodes.names[i]))
 			return false;
-	return true;
+	return !facts->fencing_is_pending;
 }
 
 /*

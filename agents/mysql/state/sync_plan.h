@@ -18,6 +18,7 @@ struct sync_set_facts {
 	bool reconnect_overdue;	  /* an in-sync replica has been disconnected for too long */
 	bool rejoin_delay_active; /* commits stalled repeatedly, so no replica may join yet */
 	bool has_majority;	  /* no other partition can have quorum */
+	bool fencing_is_pending;  /* two nodes have met again, but one may still be fenced */
 
 	struct node_names nodes_unable_to_ack; /* cannot acknowledge before its next start */
 	struct node_names starting_nodes;      /* about to be started by Pacemaker */
@@ -40,6 +41,6 @@ struct sync_plan sync_plan_make(const struct repl_state *repl, const struct sync
 
 /*
  * Returns whether commits may stop waiting for acknowledgements. That is safe only if no replica
- * outside the primary's partition can be holding an election.
+ * outside the primary's partition can be holding an election, and the primary is not about to be fenced.
  */
 bool sync_plan_may_skip_acks(const struct repl_state *repl, const struct sync_set_facts *facts);
