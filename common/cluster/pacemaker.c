@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -220,19 +222,44 @@ void pacemaker_await_stable_membership(const struct deadline *deadline)
 
 /* Questions to the fencer ---------------------------------------------------------------------- */
 
-enum pacemaker_answer pacemaker_fencing_is_pending(const char *target, const char *origin,
-						   const struct deadline *deadline)
+/* Returns the time of a fence event's result, or 0. Its form is "2026-12-27 01:30:45.123456 +01:00", or ends in "Z". */
+static time_t fence_event_completion_time(const char *event)
+{
+	static const char key[] = " completed=\"";
+	const char *text = strstr(event, key);
+	struct tm local = {.tm_sec = 0}, zone = {.tm_sec = 0};
+
+	if (text)
+		text = strptime(text + strlen(key), "%Y-%m-%d %H:%M:%S", &local);
+	if (!text || !strptime(text + strspn(text, ".0123456789"), " %z", &zone))
+		return 0;
+	return timegm(&local) - zone.tm_gmtoff;
+}
+
+enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *target, const char *origin,
+						     const struct deadline *deadline)
 {
 	/* Without --verbose, it lists only the last success. */
 	const char *const argv[] = {STONITH_ADMIN_PATH, "--history",	   target,
 				    "--verbose",	"--output-as=xml", NULL};
 	AUTO_BUF struct buf events = BUF_INIT, attribute = BUF_INIT;
+	time_t failed = 0, succeeded = 0;
 
 	buf_addf(&attribute, " origin=\"%s\"", origin);
 	if (buf_error(&attribute) || !tool_succeeds(argv, deadline, &events))
 		return PACEMAKER_UNKNOWN;
-	for (char *rest = events.data, *event; (event = strsep(&rest, "\n"));)
-		if (strstr(event, " status=\"pending\"") && strcasestr(event, attribute.data))
+	for (char *rest = events.data, *event; (event = strsep(&rest, "\n"));) {
+		const bool is_from_origin = strcasestr(event, attribute.data);
+		const time_t completed = fence_event_completion_time(event);
+
+		if (is_from_origin && strstr(event, " status=\"pending\""))
 			return PACEMAKER_YES;
-	return PACEMAKER_NO;
+		if (strstr(event, " status=\"success\""))
+			succeeded = MAX(succeeded, completed);
+		else if (is_from_origin && strstr(event, " client=\"pacemaker-controld."))
+			failed = MAX(failed, completed);
+	}
+	return failed > succeeded && llabs(time(NULL) - failed) < PACEMAKER_FENCING_TIMEOUT_S ?
+		       PACEMAKER_YES :
+		       PACEMAKER_NO;
 }

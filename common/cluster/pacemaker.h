@@ -58,9 +58,14 @@ enum pacemaker_answer pacemaker_controller_responds(const char *node,
  */
 void pacemaker_await_stable_membership(const struct deadline *deadline);
 
-/* Has `origin` requested the fencing of `target`, without a result so far? */
-enum pacemaker_answer pacemaker_fencing_is_pending(const char *target, const char *origin,
-						   const struct deadline *deadline);
+#define PACEMAKER_FENCING_TIMEOUT_S 60 /* the default of stonith-timeout */
+
+/*
+ * Is a request of `origin` to fence `target` pending? A failed request of its controller counts for another
+ * PACEMAKER_FENCING_TIMEOUT_S, unless `target` has been fenced since.
+ */
+enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *target, const char *origin,
+						     const struct deadline *deadline);
 
 /* Command lines -------------------------------------------------------------------------------- */
 

@@ -40,8 +40,8 @@ static enum pacemaker_answer ask(int count, char **word, struct buf *details)
 		return pacemaker_node_is_member(word[1], &deadline);
 	if (count == 2 && !strcmp(word[0], "controller_responds"))
 		return pacemaker_controller_responds(word[1], &deadline);
-	if (count == 3 && !strcmp(word[0], "fencing_is_pending"))
-		return pacemaker_fencing_is_pending(word[1], word[2], &deadline);
+	if (count == 3 && !strcmp(word[0], "fencing_is_unsettled"))
+		return pacemaker_fencing_is_unsettled(word[1], word[2], &deadline);
 	if (count == 3 && !strcmp(word[0], "fail_resource"))
 		execute(pacemaker_cmd_fail_resource(word[1], word[2]));
 	(void)fputs("usage: ask-pacemaker QUESTION [ARGUMENT...]\n", stderr);

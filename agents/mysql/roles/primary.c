@@ -318,7 +318,8 @@ static bool must_drain_relay_log(const struct context *ctx)
 
 /*
  * When two nodes split, each requests the fencing of the other. The requests still run if the nodes meet again, so
- * this node can lose power until its own has a result. Another node's request is ignored: it may never get one.
+ * this node can lose power until its own has succeeded, or the other's has had time to end. That one cannot be looked
+ * up: the local fencer learns of it late or never, and may list it as pending after its node has restarted.
  */
 static bool must_await_fencing(struct context *ctx)
 {
@@ -326,10 +327,11 @@ static bool must_await_fencing(struct context *ctx)
 	struct node_names others = ctx->partition_members;
 
 	node_names_remove(&others, ctx->local_node);
-	if (others.count != 1 || pacemaker_fencing_is_pending(others.names[0], ctx->local_node,
-							      &deadline) != PACEMAKER_YES)
+	if (others.count != 1 || pacemaker_fencing_is_unsettled(others.names[0], ctx->local_node,
+								&deadline) != PACEMAKER_YES)
 		return false;
-	context_log(ctx, LOG_WARNING, "commits keep waiting until the fencing of %s has ended",
+	context_log(ctx, LOG_WARNING,
+		    "commits keep waiting until the fencing between this node and %s has ended",
 		    others.names[0]);
 	return true;
 }
