@@ -299,6 +299,30 @@ static void test_election_enforces_minimum_position_with_long_gtid_set(void **st
 	}
 }
 
+static void test_unproven_promotion_is_remembered_in_later_epochs(void **state)
+{
+	const struct node_names voters = {.count = 0};
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct repl_state repl, next;
+
+	(void)state;
+	assert_int_equal(
+		repl_state_parse_full(
+			&repl,
+			"epoch=5 writer=a sync=a acks=a revision=1 forced=0 floor= events=- unproven=5"),
+		0);
+	next = repl_state_next_epoch(&repl, "a", &voters);
+	next.conflict = CONFLICT_HELD;
+	repl_state_print_full(&next, &text);
+	assert_int_equal(repl_state_parse_full(&repl, text.data), 0);
+	assert_int_equal(repl.conflict, CONFLICT_HELD);
+	/* Epoch 0 is that of a new node. */
+	for (long long epoch = 0; epoch <= repl.epoch; epoch++)
+		assert_int_equal(repl_state_missed_unproven_promotion(
+					 &repl, &(struct repl_state){.epoch = epoch}),
+				 epoch >= 1 && epoch <= 4);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -311,6 +335,7 @@ int main(void)
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),
 		cmocka_unit_test(test_parses_only_consistent_replication_state),
 		cmocka_unit_test(test_election_enforces_minimum_position_with_long_gtid_set),
+		cmocka_unit_test(test_unproven_promotion_is_remembered_in_later_epochs),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

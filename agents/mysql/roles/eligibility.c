@@ -166,7 +166,7 @@ const char *eligibility_data_message(const struct context *ctx, enum data_consis
 	    ctx->status.has_repl_filter)
 		return data_consistency_message(consistency);
 	if (consistency == DATA_TAINTED)
-		return "the tables may differ after a data error or a skip, and will be compared with those of the primary";
+		return "the tables may differ after a data error, a skip or a primary's crash, and will be compared with those of the primary";
 	if (consistency == DATA_UNPROVEN)
 		return "the tables are unproven after an unclean stop, and will be compared with those of the primary";
 	return data_consistency_message(consistency);

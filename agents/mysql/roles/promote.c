@@ -603,6 +603,16 @@ static int promote_accept_unproven_data(struct context *ctx)
 }
 
 /*
+ * Returns whether another node at the same position may have other tables. A mere suspicion does not count: it
+ * concerns non-transactional tables, of which that node has the better copy.
+ */
+static bool tables_may_differ_from_position(const struct context *ctx)
+{
+	return ctx->data_tainted || (ctx->data_unproven && !ctx->data_only_suspected) ||
+	       repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl);
+}
+
+/*
  * A replica that is cut off and not fenced stays in acks: its receiver can reconnect and acknowledge without
  * its agent. That matters only if a third node can be elected without it.
  */
@@ -634,6 +644,8 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		(void)node_names_add(&ctx->no_newer_repl_state_nodes, votes->list[i].node);
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->no_newer_repl_state_nodes);
 	keep_unclean_replicas(ctx, &next);
+	if (tables_may_differ_from_position(ctx))
+		next.unproven_epoch = next.epoch;
 	repl_state_set_promotion_min(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;

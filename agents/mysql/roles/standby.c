@@ -409,12 +409,25 @@ static int follow_await_semisync_admission(struct context *ctx, const struct ser
 	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 }
 
+static int suspect_data_of_earlier_epoch(struct context *ctx)
+{
+	context_log(
+		ctx, LOG_WARNING,
+		"the tables may differ from the primary's, because a node was promoted with unproven tables in epoch %lld",
+		ctx->repl.unproven_epoch);
+	return context_suspect_data(ctx);
+}
+
 /*
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
  */
 static int verify_and_change_source(struct context *ctx, const struct config_node *primary)
 {
+	/* Without watchers, no comparison could end the suspicion. */
+	const bool becomes_suspected =
+		repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl) &&
+		watcher_is_installed();
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = replica_drop_stale_relay_log(ctx);
 
@@ -437,6 +450,8 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
 		r = source_set_semisync(ctx, false);
+	if (!r && becomes_suspected) /* after the rollback, which a suspicion would prevent */
+		r = suspect_data_of_earlier_epoch(ctx);
 	if (r)
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
@@ -453,7 +468,9 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	if (gtid_copy(&ctx->status.received_gtids, &ctx->status.executed_gtids) && !r)
 		r = fault_no_memory(ctx->fault);
 	ctx->status.errant_count = 0;
-	return r ? r : replica_publish_may_vote(ctx);
+	if (!r)
+		r = replica_publish_may_vote(ctx);
+	return !r && becomes_suspected ? refuse_if_tables_may_differ(ctx, &theirs) : r;
 }
 
 static bool can_await_copy(const struct context *ctx)

@@ -2,8 +2,8 @@
 /*
  * Settles a suspicion about a replica's tables by comparing them with the primary's (row_comparison.c).
  *
- * - After a gap in the binary log or a data error (quorate.tainted), nothing shows what else differs. So the
- *   definitions, the accounts and all tables are compared.
+ * - After a gap in the binary log, a data error or the promotion of unproven tables (quorate.tainted), nothing shows
+ *   what differs. So the definitions, the accounts and all tables are compared.
  * - After an unclean stop (quorate.unproven), the non-transactional tables are checked and compared.
  *
  * The marker stays until everything is equal. The server only replicates meanwhile, so an interrupted
@@ -189,7 +189,7 @@ int verification_run(struct context *ctx, const struct server_status *primary)
 {
 	const char *doubt =
 		ctx->data_tainted ?
-			"the tables may differ from the primary's after a data error or a skip" :
+			"the tables may differ from the primary's after a data error, a skip or its crash" :
 			"the tables are unproven after an unclean stop";
 	int r = require_global_privileges(ctx);
 

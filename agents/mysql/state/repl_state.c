@@ -107,6 +107,7 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 		return -EINVAL;
 	read.promotion_min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	read.conflict = fields_next_choice(&f, "conflict=", conflict_names);
+	read.unproven_epoch = fields_next_number(&f, "unproven=", 0, read.epoch);
 	*repl = read;
 	return 0;
 }
@@ -120,6 +121,8 @@ void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 		buf_addf(text, " floor_size=%lld", repl->promotion_min_transactions);
 	if (repl->conflict)
 		buf_addf(text, " conflict=%s", conflict_names[repl->conflict]);
+	if (repl->unproven_epoch)
+		buf_addf(text, " unproven=%lld", repl->unproven_epoch);
 }
 
 bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
@@ -163,14 +166,22 @@ bool repl_state_same_topology(const struct repl_state *a, const struct repl_stat
 struct repl_state repl_state_next_epoch(const struct repl_state *repl, const char *node,
 					const struct node_names *voters)
 {
-	struct repl_state next = {
-		.epoch = repl->epoch + 1, .ack_nodes = *voters, .conflict = repl->conflict};
+	struct repl_state next = {.epoch = repl->epoch + 1,
+				  .ack_nodes = *voters,
+				  .conflict = repl->conflict,
+				  .unproven_epoch = repl->unproven_epoch};
 
 	(void)snprintf(next.primary, sizeof(next.primary), "%s", node);
 	memcpy(next.disabled_events, repl->disabled_events, sizeof(next.disabled_events));
 	(void)node_names_add(&next.sync_set, node);
 	(void)node_names_add(&next.ack_nodes, node);
 	return next;
+}
+
+bool repl_state_missed_unproven_promotion(const struct repl_state *repl,
+					  const struct repl_state *own)
+{
+	return own->epoch && own->epoch < repl->unproven_epoch;
 }
 
 static bool may_edit_sync_and_ack_sets(const struct repl_state *repl, const char *primary,

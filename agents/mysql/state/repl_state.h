@@ -78,6 +78,8 @@ struct repl_state {
 	long long promotion_min_transactions;	    /* its size, if only a part of it fits; or 0 */
 	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
 	enum repl_conflict conflict;
+	/* The last epoch whose primary was promoted with tables that may differ from its position; or 0. */
+	long long unproven_epoch;
 	enum repl_state_freshness freshness;
 };
 
@@ -91,7 +93,8 @@ void repl_state_print(const struct repl_state *repl, struct buf *text);
 
 /*
  * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-",
- * then "floor_size=9" unless that is 0, and "conflict=held" or "conflict=resolved" if there is one.
+ * then "floor_size=9" unless that is 0, "conflict=held" or "conflict=resolved" if there is one, and
+ * "unproven=5" unless that is 0. The parser skips further fields.
  */
 int repl_state_parse_full(struct repl_state *repl, const char *text);
 void repl_state_print_full(const struct repl_state *repl, struct buf *text);
@@ -117,6 +120,13 @@ bool repl_state_promotion_min_reached(const struct repl_state *repl, const struc
  */
 struct repl_state repl_state_next_epoch(const struct repl_state *repl, const char *node,
 					const struct node_names *voters);
+
+/*
+ * Returns whether data that last took part in the state `own` have missed the promotion of unproven tables.
+ * Equal positions then do not show that they are equal to the primary's.
+ */
+bool repl_state_missed_unproven_promotion(const struct repl_state *repl,
+					  const struct repl_state *own);
 
 /*
  * Add the replica `node` to `ack_nodes`, add it to `sync_set`, and remove it from both;
