@@ -40,6 +40,7 @@ class Run:
 
     def start(self) -> None:
         self.work.populate()
+        time.sleep(0.6)  # The source does not look for renames of a directory that is under half a second old.
         self.source.agent('start')
         self.target.agent('start')
         self.source.agent('promote')
