@@ -228,7 +228,7 @@ static int errant_save_or_defer(struct errant_binlogs *e)
 
 /* The reset of the history has removed the source. */
 static int errant_compare_touched_rows(struct context *ctx, const struct server_status *primary,
-				       const struct touched_rows *touched)
+				       struct touched_rows *touched)
 {
 	int r = source_set_semisync(ctx, false);
 

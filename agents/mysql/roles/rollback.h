@@ -117,10 +117,11 @@ int row_comparison_replicate_until(struct context *ctx, const struct server_stat
 
 /*
  * Replicates up to the position of each checksum, and compares the local rows with it. Returns 0, with
- * replication stopped, only if all are equal; ROWS_DIFFER proves that they are not.
+ * replication stopped, only if all are equal; ROWS_DIFFER proves that they are not. It may request
+ * checksums again, and then fail like row_comparison_request().
  */
 int row_comparison_verify(struct context *ctx, const struct server_status *primary,
-			  const struct touched_rows *touched);
+			  struct touched_rows *touched);
 #define ROWS_DIFFER (-EBADE)
 
 /* Answers the requests of replicas until no more arrive. Needs a connection of its own. */

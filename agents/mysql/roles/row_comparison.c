@@ -7,7 +7,10 @@
  * row locks, and returns it with the snapshot's position. The replica later replicates up to exactly
  * that position, and computes its own. A table that no snapshot covers is locked for each selection.
  *
- * All answers are collected before the flashback, so a primary that gives none leaves the data as it is.
+ * MariaDB's position of a snapshot can include a transaction that the snapshot lacks, if that has also used an Aria
+ * table. A difference therefore counts only after a second snapshot, which is taken while the table is locked.
+ *
+ * The first answers are collected before the flashback, so a primary that gives none leaves the data as it is.
  */
 
 #include "mysql/roles/rollback.h"
@@ -27,6 +30,7 @@
 #define MESSAGE_SENDER "node"
 #define MESSAGE_RECEIPT "receipt" /* the request is being worked on, and its answer follows */
 #define MESSAGE_MIN_POSITION "min_position" /* the replica cannot return to an earlier one */
+#define MESSAGE_EXACT "exact" /* the snapshot must be taken while the table is locked */
 #define MESSAGE_POSITION "position"
 #define MESSAGE_CHECKSUM "checksum"
 #define MESSAGE_ERROR "error"
@@ -100,6 +104,7 @@ static int store_answer(struct context *ctx, const struct record *answer,
 	const char *position = record_get(answer, MESSAGE_POSITION);
 	const char *checksum = record_get(answer, MESSAGE_CHECKSUM);
 
+	gtid_release(&selection->position);
 	selection->position = GTID_SET_INIT(ctx->dialect->flavour);
 	if (!position || !checksum || !*checksum || gtid_parse(&selection->position, position))
 		return context_fail(ctx, record_get(answer, MESSAGE_BUSY) ? -EBUSY : -EREMOTEIO,
@@ -156,22 +161,28 @@ static int request_checksum_until_free(struct context *ctx, const char *min_posi
 	}
 }
 
+static int request_selection(struct context *ctx, const struct gtid_set *common,
+			     struct row_selection *selection)
+{
+	AUTO_FREE char *min_position = gtid_text(common);
+	const int r = min_position ? request_checksum_until_free(ctx, min_position, selection) :
+				     fault_no_memory(ctx->fault);
+
+	if (r || !has_passed(common, &selection->position))
+		return r;
+	return context_fail(ctx, -EAGAIN,
+			    "primary %s has not completed the commits that this node holds",
+			    ctx->repl.primary);
+}
+
 int row_comparison_request(struct context *ctx, const struct gtid_set *common,
 			   struct touched_rows *touched)
 {
-	AUTO_FREE char *min_position = gtid_text(common);
 	/* A start that takes over a repair has not launched the watcher yet. */
-	int r = min_position ? watcher_client_ensure_running(ctx->call) :
-			       fault_no_memory(ctx->fault);
+	int r = watcher_client_ensure_running(ctx->call);
 
-	for (size_t i = 0; !r && i < touched->selection_count; i++) {
-		r = request_checksum_until_free(ctx, min_position, &touched->selections[i]);
-		if (!r && has_passed(common, &touched->selections[i].position))
-			r = context_fail(
-				ctx, -EAGAIN,
-				"primary %s has not completed the commits that this node holds",
-				ctx->repl.primary);
-	}
+	for (size_t i = 0; !r && i < touched->selection_count; i++)
+		r = request_selection(ctx, common, &touched->selections[i]);
 	return r;
 }
 
@@ -239,13 +250,16 @@ int row_comparison_replicate_until(struct context *ctx, const struct server_stat
 			    error);
 }
 
-static int compare_selection(struct context *ctx, const struct row_selection *selection)
+static int compare_selection(struct context *ctx, const struct server_status *primary,
+			     const struct row_selection *selection)
 {
 	const bool is_catalog = record_get(&selection->rows, SELECTION_CATALOG);
 	char checksum[ROW_CHECKSUM_TEXT_MAX];
-	int r = is_catalog ? catalog_checksum(ctx, checksum) :
-			     row_selection_checksum(ctx, &selection->rows, checksum);
+	int r = row_comparison_replicate_until(ctx, primary, &selection->position);
 
+	if (!r)
+		r = is_catalog ? catalog_checksum(ctx, checksum) :
+				 row_selection_checksum(ctx, &selection->rows, checksum);
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (r)
@@ -265,15 +279,39 @@ static int compare_selection(struct context *ctx, const struct row_selection *se
 			    record_get(&selection->rows, SELECTION_TABLE), ctx->repl.primary);
 }
 
+static bool position_may_be_inexact(const struct row_selection *selection)
+{
+	return selection->position.flavour == GTID_MARIADB &&
+	       !record_get(&selection->rows, SELECTION_CATALOG) &&
+	       !record_get(&selection->rows, SELECTION_LOCK);
+}
+
+/* The second snapshots come last, because the replica cannot return from them to the first. */
 int row_comparison_verify(struct context *ctx, const struct server_status *primary,
-			  const struct touched_rows *touched)
+			  struct touched_rows *touched)
 {
 	int r = 0;
 
 	for (size_t i = 0; !r && i < touched->selection_count; i++) {
-		r = row_comparison_replicate_until(ctx, primary, &touched->selections[i].position);
+		struct row_selection *selection = &touched->selections[i];
+
+		r = compare_selection(ctx, primary, selection);
+		if (r == ROWS_DIFFER && position_may_be_inexact(selection)) {
+			fault_prepend(ctx->fault, "a second comparison is needed: ");
+			context_log_and_clear_fault(ctx, LOG_INFO);
+			r = record_set(&selection->rows, MESSAGE_EXACT, "yes") ?
+				    fault_no_memory(ctx->fault) :
+				    0;
+		}
+	}
+	for (size_t i = 0; !r && i < touched->selection_count; i++) {
+		struct row_selection *selection = &touched->selections[i];
+
+		if (!record_get(&selection->rows, MESSAGE_EXACT))
+			continue;
+		r = request_selection(ctx, &ctx->status.executed_gtids, selection);
 		if (!r)
-			r = compare_selection(ctx, &touched->selections[i]);
+			r = compare_selection(ctx, primary, selection);
 	}
 	return r;
 }
@@ -316,10 +354,10 @@ static int lock_table_between_transactions(struct context *ctx, const char *tabl
 }
 
 /*
- * MySQL does not know the position of a snapshot. A second session locks the table while it is taken, so the
- * position is exact for that table, which the column `only_table` names.
+ * A second session locks the table while the snapshot is taken, so the position is exact for that table, which the
+ * column `only_table` names. MySQL has no other way to find the position.
  */
-static int begin_mysql_snapshot(struct context *ctx, const char *table, struct rows *snapshot)
+static int begin_locked_snapshot(struct context *ctx, const char *table, struct rows *snapshot)
 {
 	struct sql_connection *reader = TAKE_PTR(ctx->sql);
 	AUTO_BUF struct buf quoted = BUF_INIT;
@@ -335,25 +373,25 @@ static int begin_mysql_snapshot(struct context *ctx, const char *table, struct r
 	if (!r)
 		r = sql_query(reader, &ctx->deadline, ctx->fault, NULL, START_SNAPSHOT);
 	if (!r)
-		r = context_query(ctx, snapshot,
-				  "SELECT @@global.gtid_executed AS position, %s AS only_table",
-				  quoted.data);
+		r = context_query(ctx, snapshot, "SELECT @@global.%s AS position, %s AS only_table",
+				  ctx->dialect->logged_position_variable, quoted.data);
 	sql_close(&ctx->sql);
 	ctx->sql = reader;
 	return r;
 }
 
 /* Starts a transaction with a consistent snapshot of at least that table, and reads its position. */
-static int begin_snapshot(struct context *ctx, const char *table, struct rows *snapshot)
+static int begin_snapshot(struct context *ctx, const struct record *request, const char *table,
+			  struct rows *snapshot)
 {
 	int r = context_execute(ctx, "ROLLBACK");
 
 	if (!r)
 		r = context_execute(ctx, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
 	if (!r)
-		r = ctx->dialect->flavour == GTID_MARIADB ?
+		r = ctx->dialect->flavour == GTID_MARIADB && !record_get(request, MESSAGE_EXACT) ?
 			    begin_mariadb_snapshot(ctx, snapshot) :
-			    begin_mysql_snapshot(ctx, table, snapshot);
+			    begin_locked_snapshot(ctx, table, snapshot);
 	return r ? r : context_execute(ctx, "SAVEPOINT unlocked");
 }
 
@@ -363,9 +401,10 @@ static bool snapshot_is_usable(const struct context *ctx, const struct rows *sna
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(ctx->dialect->flavour),
 				  minimum = GTID_SET_INIT(ctx->dialect->flavour);
+	const char *only_table = rows_get(snapshot, 0, "only_table");
 
 	return rows_count(snapshot) &&
-	       !strcmp(rows_get(snapshot, 0, "only_table") ?: table, table) &&
+	       (only_table ? !strcmp(only_table, table) : !record_get(request, MESSAGE_EXACT)) &&
 	       !gtid_parse(&position, rows_get_or_empty(snapshot, 0, "position")) &&
 	       !gtid_parse(&minimum, record_get(request, MESSAGE_MIN_POSITION) ?: "") &&
 	       !has_passed(&minimum, &position);
@@ -381,7 +420,7 @@ static int checksum_in_snapshot(struct context *ctx, const struct record *reques
 	print_requested_table(request, &table);
 	r = buf_error(&table) ? fault_no_memory(ctx->fault) : 0;
 	if (!r && !snapshot_is_usable(ctx, snapshot, request, table.data))
-		r = begin_snapshot(ctx, table.data, snapshot);
+		r = begin_snapshot(ctx, request, table.data, snapshot);
 	if (!r)
 		r = row_selection_checksum(ctx, request, checksum);
 	/* This releases the metadata lock, which would hold up a schema change. */
