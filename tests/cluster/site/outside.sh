@@ -65,7 +65,7 @@ cloud_api_fault()
 cloud_token_fault()
 {
 	if [[ $1 == ok ]]; then
-		until_true 120 on "$2" sh -c 'cd /etc/quorate && cp cloud.token.valid cloud.token'
+		until_true 120 on "$2" sh -c 'cd /etc/quorate && cp cloud.token.valid cloud.token && sync -f .'
 	else
 		on "$2" sh -c 'cd /etc/quorate && cp cloud.token cloud.token.valid && sync -f . && echo expired >cloud.token'
 	fi
