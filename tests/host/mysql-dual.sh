@@ -84,3 +84,10 @@ start() {
 	notify $((3 - $1)) pre start start_uname="db$1"
 	agent "$1" start
 }
+
+# is_saved N ID: a file on that node contains the row of the other.
+is_saved() {
+	local bytes
+	bytes=$(printf '\\x%02x\\x00{7}\\x%02x\\x00{3}' "$2" $((3 - $1)))
+	LC_ALL=C grep -laP "$bytes" "$WORK/db$1"/quorate.errant-*.relay
+}
