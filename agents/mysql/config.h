@@ -85,6 +85,9 @@ bool name_list_contains(const char *list, const char *name);
 int config_dual_primary_id(const struct call *call, const struct config_nodes *nodes,
 			   const char *node);
 
+/* Returns whether Pacemaker has passed promoted-max=2 to this action. */
+bool config_promoted_max_is_two(void);
+
 /*
  * Returns whether the clone has promoted-max=2, or had it at a promotion since this instance started.
  * Pacemaker passes a changed value to some actions only, and restarts nothing.

@@ -475,11 +475,16 @@ bool name_list_contains(const char *list, const char *name)
 	return list && word_list_contains(list, " ", name);
 }
 
-bool config_has_two_primaries(const struct call *call)
+bool config_promoted_max_is_two(void)
 {
 	const char *max = call_get_meta("promoted_max");
 
-	return (max && !strcmp(max, "2")) || run_record_get(call, promoted_as_dual_primary);
+	return max && !strcmp(max, "2");
+}
+
+bool config_has_two_primaries(const struct call *call)
+{
+	return config_promoted_max_is_two() || run_record_get(call, promoted_as_dual_primary);
 }
 
 int config_dual_primary_id(const struct call *call, const struct config_nodes *nodes,

@@ -472,7 +472,16 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 		r = dual_primary_follow(ctx);
 	if (facts.nodes_unable_to_ack.count)
 		timeout_ms = NOTIFY_CATCH_UP_TIMEOUT_MS;
-	return r ? r : update_sync_set(ctx, facts, timeout_ms);
+	if (!r)
+		r = update_sync_set(ctx, facts, timeout_ms);
+	/*
+	 * A primary that was demoted because promoted-max was lowered has no fault. It rejoins the in-sync
+	 * set now, because the next transition may stop this node before a monitor has run.
+	 */
+	if (!r && facts.errant_or_broken.count && !config_promoted_max_is_two())
+		r = update_sync_set(ctx, (struct sync_set_facts){.commit_acks_stalled = false},
+				    NOTIFY_CATCH_UP_TIMEOUT_MS);
+	return r;
 }
 
 static bool replica_ack_is_overdue(const struct context *ctx, long long elapsed)
