@@ -43,6 +43,7 @@
 #define RECEIVER_RECONNECT_TIMEOUT_MS 20000
 #define POSITION_POLL_INTERVAL_MS 20
 #define TABLE_LOCK_TIMEOUT_S 20
+#define SNAPSHOT_LOCK_TIMEOUT_S 1 /* a waiting lock holds up the writers of an InnoDB table */
 #define BUSY_PAUSE_MIN_MS 1000
 #define BUSY_PAUSE_MAX_MS 30000
 #define BUSY_TIMEOUT_MS 300000 /* in each attempt of a verification */
@@ -343,10 +344,10 @@ static int begin_mariadb_snapshot(struct context *ctx, struct rows *snapshot)
 	return r;
 }
 
-/* A waiting lock holds up the table's writers, so it yields to them. Returns -EBUSY while a long transaction is open. */
-static int lock_table_between_transactions(struct context *ctx, const char *table)
+/* Returns -EBUSY if clients keep the table in use for `timeout_s`. */
+static int lock_table(struct context *ctx, const char *table, int timeout_s)
 {
-	int r = context_execute(ctx, "SET lock_wait_timeout=1");
+	int r = context_execute(ctx, "SET lock_wait_timeout=%d", timeout_s);
 
 	if (!r)
 		r = context_execute(ctx, "LOCK TABLES %s READ", table);
@@ -369,7 +370,7 @@ static int begin_locked_snapshot(struct context *ctx, const char *table, struct 
 	if (!r)
 		r = row_selection_prepare_session(ctx);
 	if (!r)
-		r = lock_table_between_transactions(ctx, table);
+		r = lock_table(ctx, table, SNAPSHOT_LOCK_TIMEOUT_S);
 	if (!r)
 		r = sql_query(reader, &ctx->deadline, ctx->fault, NULL, START_SNAPSHOT);
 	if (!r)
@@ -442,7 +443,7 @@ static int checksum_under_lock(struct context *ctx, const struct record *request
 
 	print_requested_table(request, &name);
 	r = buf_error(&name) ? fault_no_memory(ctx->fault) :
-			       context_execute(ctx, "LOCK TABLES %s READ", name.data);
+			       lock_table(ctx, name.data, TABLE_LOCK_TIMEOUT_S);
 	if (!r)
 		r = query_position(ctx, position);
 	if (!r)
