@@ -142,7 +142,7 @@ bool dual_sync_set_allows_writes(const struct context *ctx, const char *node);
  * Returns whether the other node has a semi-synchronous client outside the cluster. As the second
  * primary, it would accept acknowledgements from that client.
  */
-bool dual_sync_set_peer_has_external_replica(const struct context *ctx,
+bool dual_sync_set_peer_has_external_replica(struct context *ctx,
 					     const struct server_status *theirs);
 
 /* Call it if this primary has such a client. Marks the other node as unfit: it could not take over safely. */

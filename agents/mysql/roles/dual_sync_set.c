@@ -14,12 +14,24 @@ bool dual_sync_set_allows_writes(const struct context *ctx, const char *node)
 	return context_is_dual_primary(ctx) && node_names_has(&ctx->repl.sync_set, node);
 }
 
-bool dual_sync_set_peer_has_external_replica(const struct context *ctx,
+/* MySQL counts a client that has disconnected until it next sends that client something. */
+static bool peer_still_lists_this_node(struct context *ctx)
+{
+	AUTO_ROWS struct rows replicas = ROWS_INIT;
+
+	if (context_query_peer(ctx, dual_primary_peer(ctx), PEER_QUERY_TIMEOUT_MS,
+			       ctx->dialect->connected_replicas_query, &replicas))
+		context_log_and_clear_fault(ctx, LOG_DEBUG);
+	return rows_contain(&replicas, "Host", ctx->local_node);
+}
+
+bool dual_sync_set_peer_has_external_replica(struct context *ctx,
 					     const struct server_status *theirs)
 {
-	const long long clients_in_cluster = ctx->status.has_source ? 1 : 0;
-
-	return context_is_dual_primary(ctx) && theirs->semisync_clients > clients_in_cluster;
+	if (!context_is_dual_primary(ctx) || theirs->semisync_clients <= 0)
+		return false;
+	return theirs->semisync_clients > 1 ||
+	       (!ctx->status.has_source && !peer_still_lists_this_node(ctx));
 }
 
 void dual_sync_set_note_external_replica(const struct context *ctx, struct sync_set_facts *facts)

@@ -60,7 +60,7 @@ static bool lacks_unlogged_transactions(struct context *ctx, const char *node,
  * A temporary error does not count, because a promotion gets past it. A dump of all databases causes one on every
  * replica at once, and would otherwise leave none for a failover.
  */
-static bool is_unfit_for_sync_set(const struct context *ctx, const char *node,
+static bool is_unfit_for_sync_set(struct context *ctx, const char *node,
 				  const struct server_status *theirs,
 				  const struct sync_set_facts *facts)
 {
@@ -111,14 +111,6 @@ static int poll_replica_until_caught_up(struct context *ctx, const struct config
 	}
 	*ctx->fault = FAULT_INIT;
 	return r;
-}
-
-static bool replica_rows_contain(const struct rows *replicas, const char *column, const char *value)
-{
-	for (size_t i = 0; i < rows_count(replicas); i++)
-		if (rows_get(replicas, i, column) && !strcmp(rows_get(replicas, i, column), value))
-			return true;
-	return false;
 }
 
 struct replica_query_round {
@@ -176,7 +168,7 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	 * A server that the agent did not start is not listed under its node's name. Its ID proves
 	 * less, because a client with the same ID takes over its connection.
 	 */
-	if (replica_rows_contain(&seen->connected_replicas, identity, theirs.server_id_or_uuid))
+	if (rows_contain(&seen->connected_replicas, identity, theirs.server_id_or_uuid))
 		(void)node_names_add(&seen->possible_semisync_nodes, node->name);
 	return 0;
 }
@@ -211,7 +203,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 
 		if (!strcmp(node->name, ctx->local_node))
 			continue;
-		if (denied || replica_rows_contain(&seen->connected_replicas, "Host", node->name))
+		if (denied || rows_contain(&seen->connected_replicas, "Host", node->name))
 			(void)node_names_add(&seen->possible_semisync_nodes, node->name);
 		if (!node_names_has(&facts->nodes_unable_to_ack, node->name) &&
 		    !node_names_has(&facts->starting_nodes, node->name) &&

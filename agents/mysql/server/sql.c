@@ -100,6 +100,14 @@ long long rows_number(const struct rows *rows, size_t row, const char *column, l
 	return number;
 }
 
+bool rows_contain(const struct rows *rows, const char *column, const char *value)
+{
+	for (size_t i = 0; i < rows_count(rows); i++)
+		if (rows_get(rows, i, column) && !strcmp(rows_get(rows, i, column), value))
+			return true;
+	return false;
+}
+
 bool rows_is_true(const struct rows *rows, size_t row, const char *column)
 {
 	const char *text = rows_get(rows, row, column);

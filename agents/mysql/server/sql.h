@@ -47,6 +47,9 @@ const char *rows_get_or_empty(const struct rows *rows, size_t row, const char *c
 /* Returns a cell as an integer, or `fallback` if it is missing or not an integer. */
 long long rows_number(const struct rows *rows, size_t row, const char *column, long long fallback);
 
+/* Returns whether any row has that value in the column. */
+bool rows_contain(const struct rows *rows, const char *column, const char *value);
+
 /* Returns whether a cell is "Yes", "ON" or "1". */
 bool rows_is_true(const struct rows *rows, size_t row, const char *column);
 
