@@ -71,7 +71,10 @@ void dual_conflict_describe(const struct context *ctx, struct fault *fault);
  * local vote.
  */
 
-/* Records whether the server had crashed, for dual_primary_needs_peer_vote(). Call it before a start. */
+/*
+ * Records whether the server had crashed, for dual_primary_needs_peer_vote(). One of two primaries then keeps
+ * that mode. Call it before a start.
+ */
 void dual_election_record_crash(struct context *ctx);
 
 /*

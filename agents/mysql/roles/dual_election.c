@@ -12,12 +12,29 @@
 
 #include <errno.h>
 
+/* promoted-max may have been lowered, but only this mode can recover the logs of one of two primaries. */
+static void keep_mode_after_crash(struct context *ctx, bool crashed)
+{
+	struct dual_record record;
+
+	dual_record_load(ctx->call->instance, &record);
+	if (!record.was_promoted)
+		return;
+	if (crashed && ctx->datadir_state.server_state == STATE_PRIMARY) {
+		run_record_update(ctx->call, promoted_as_dual_primary, true);
+		ctx->dual = record;
+	} else if (dual_record_update(ctx, DUAL_KEY_PROMOTED, NULL)) {
+		context_log_and_clear_fault(ctx, LOG_ERR);
+	}
+}
+
 void dual_election_record_crash(struct context *ctx)
 {
 	const struct gtid_watermark *mark = &ctx->datadir_required_gtids;
 	/* A clean stop saves an exact watermark, which names no data directory. */
 	const bool crashed = mark->position && *mark->datadir_id;
 
+	keep_mode_after_crash(ctx, crashed);
 	if (context_is_dual_primary(ctx))
 		run_record_update(ctx->call, primary_crashed, crashed);
 }

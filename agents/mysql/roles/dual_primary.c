@@ -81,6 +81,8 @@ int dual_primary_set_variables(struct context *ctx)
 	const int r = dual_primary_set_writes_blocked(ctx, false);
 
 	run_record_update(ctx->call, promoted_as_dual_primary, true);
+	if (!r && dual_record_update(ctx, DUAL_KEY_PROMOTED, "1"))
+		context_log_and_clear_fault(ctx, LOG_ERR);
 	return r ? r : ctx->dialect->set_dual_primary_id(CONTEXT_SESSION(ctx), id);
 }
 

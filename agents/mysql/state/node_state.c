@@ -225,7 +225,8 @@ void dual_record_load(const char *instance, struct dual_record *ret_record)
 	statedir_read_record(instance, "dual", &record);
 	*ret_record = (struct dual_record){
 		.has_single_address = record_get(&record, DUAL_KEY_SINGLE_ADDRESS),
-		.backlog_set_aside = record_get(&record, DUAL_KEY_SET_ASIDE)};
+		.backlog_set_aside = record_get(&record, DUAL_KEY_SET_ASIDE),
+		.was_promoted = record_get(&record, DUAL_KEY_PROMOTED)};
 	authority = record_get(&record, "authority");
 	if (authority)
 		ret_record->authority = strcmp(authority, authority_names[AUTHORITY_LOCAL]) ?

@@ -132,13 +132,14 @@ void data_loss_alert_load(const char *instance, char *message, size_t size);
 
 /*
  * What a node remembers in dual-primary mode. The file is a record with the keys version (1), authority
- * ("local" or "peer"), single_address, set_aside and peer_events. All but the first are optional.
+ * ("local" or "peer"), single_address, set_aside, promoted and peer_events. All but the first are optional.
  */
 struct dual_record {
 	enum dual_authority authority;
 	bool has_single_address;
 	/* A read-only server has left a conflicting backlog out; its promotion must record the conflict. */
 	bool backlog_set_aside;
+	bool was_promoted; /* in this mode, since the last clean stop of the server */
 };
 
 void dual_record_load(const char *instance, struct dual_record *ret_record);
@@ -148,6 +149,7 @@ void dual_record_load_peer_events(const char *instance, struct buf *list);
 
 #define DUAL_KEY_SINGLE_ADDRESS "single_address"
 #define DUAL_KEY_SET_ASIDE "set_aside"
+#define DUAL_KEY_PROMOTED "promoted"
 #define DUAL_KEY_PEER_EVENTS "peer_events"
 
 /* These durably change one key, unless it has that value. NULL removes it. */
