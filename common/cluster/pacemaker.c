@@ -236,30 +236,55 @@ static time_t fence_event_completion_time(const char *event)
 	return timegm(&local) - zone.tm_gmtoff;
 }
 
-enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *target, const char *origin,
-						     const struct deadline *deadline)
+/* The requests of one node to fence another. A time is 0 if there is no such result. */
+struct fence_history {
+	bool is_pending;
+	time_t failed_at;    /* the last failure of a request from that node's controller */
+	time_t succeeded_at; /* the last success of any node's request */
+};
+
+static bool read_fence_history(const char *target, const char *origin,
+			       const struct deadline *deadline, struct fence_history *history)
 {
 	/* Without --verbose, it lists only the last success. */
 	const char *const argv[] = {STONITH_ADMIN_PATH, "--history",	   target,
 				    "--verbose",	"--output-as=xml", NULL};
 	AUTO_BUF struct buf events = BUF_INIT, attribute = BUF_INIT;
-	time_t failed = 0, succeeded = 0;
 
+	*history = (struct fence_history){.is_pending = false};
 	buf_addf(&attribute, " origin=\"%s\"", origin);
 	if (buf_error(&attribute) || !tool_succeeds(argv, deadline, &events))
-		return PACEMAKER_UNKNOWN;
+		return false;
 	for (char *rest = events.data, *event; (event = strsep(&rest, "\n"));) {
 		const bool is_from_origin = strcasestr(event, attribute.data);
 		const time_t completed = fence_event_completion_time(event);
 
 		if (is_from_origin && strstr(event, " status=\"pending\""))
-			return PACEMAKER_YES;
-		if (strstr(event, " status=\"success\""))
-			succeeded = MAX(succeeded, completed);
+			history->is_pending = true;
+		else if (strstr(event, " status=\"success\""))
+			history->succeeded_at = MAX(history->succeeded_at, completed);
 		else if (is_from_origin && strstr(event, " client=\"pacemaker-controld."))
-			failed = MAX(failed, completed);
+			history->failed_at = MAX(history->failed_at, completed);
 	}
-	return failed > succeeded && llabs(time(NULL) - failed) < PACEMAKER_FENCING_TIMEOUT_S ?
-		       PACEMAKER_YES :
-		       PACEMAKER_NO;
+	return true;
+}
+
+enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *peer, const char *self,
+						     const struct deadline *deadline)
+{
+	struct fence_history ours, theirs;
+	long long since_failure_s;
+
+	if (!read_fence_history(peer, self, deadline, &ours))
+		return PACEMAKER_UNKNOWN;
+	if (ours.is_pending)
+		return PACEMAKER_YES;
+	since_failure_s = llabs(time(NULL) - ours.failed_at);
+	if (ours.failed_at <= ours.succeeded_at || since_failure_s >= PACEMAKER_SLOW_FENCING_S)
+		return PACEMAKER_NO;
+	if (since_failure_s < PACEMAKER_FENCING_TIMEOUT_S)
+		return PACEMAKER_YES;
+	if (!read_fence_history(self, peer, deadline, &theirs))
+		return PACEMAKER_UNKNOWN;
+	return theirs.is_pending ? PACEMAKER_YES : PACEMAKER_NO;
 }

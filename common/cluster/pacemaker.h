@@ -59,12 +59,14 @@ enum pacemaker_answer pacemaker_controller_responds(const char *node,
 void pacemaker_await_stable_membership(const struct deadline *deadline);
 
 #define PACEMAKER_FENCING_TIMEOUT_S 60 /* the default of stonith-timeout */
+#define PACEMAKER_SLOW_FENCING_S 300 /* the longest timeout that the recipes give a fence device */
 
 /*
- * Is a request of `origin` to fence `target` pending? A failed request of its controller counts for another
- * PACEMAKER_FENCING_TIMEOUT_S, unless `target` has been fenced since.
+ * Is a request of `self` to fence `peer` pending? A failed request of its controller counts for another
+ * PACEMAKER_FENCING_TIMEOUT_S, unless `peer` has been fenced since. It counts for up to PACEMAKER_SLOW_FENCING_S
+ * while a request of `peer` to fence `self` is listed as pending.
  */
-enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *target, const char *origin,
+enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *peer, const char *self,
 						     const struct deadline *deadline);
 
 /* Command lines -------------------------------------------------------------------------------- */

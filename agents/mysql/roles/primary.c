@@ -310,8 +310,8 @@ static bool must_drain_relay_log(const struct context *ctx)
 
 /*
  * When two nodes split, each requests the fencing of the other. The requests still run if the nodes meet again, so
- * this node can lose power until its own has succeeded, or the other's has had time to end. That one cannot be looked
- * up: the local fencer learns of it late or never, and may list it as pending after its node has restarted.
+ * this node can lose power until its own has succeeded, or the other's has had time to end. That one is only a
+ * hint: the local fencer learns of it late or never, and may list it as pending after its node has restarted.
  */
 static bool must_await_fencing(struct context *ctx)
 {
