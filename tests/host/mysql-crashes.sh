@@ -21,11 +21,6 @@ node_list() {
 	echo db1=127.0.0.1:33101 db2=127.0.0.2:33102
 }
 
-# Prints an identifier of the node's data files, which a full copy changes.
-data_files() {
-	stat -c %i:%w "$WORK/db$1/ibdata1"
-}
-
 # restart N [K=V...]: Pacemaker's recovery of an instance, while the other node is the primary.
 restart() {
 	agent "$1" stop && notify $((3 - $1)) pre start start_uname="db$1" && agent "$1" start "${@:2}"

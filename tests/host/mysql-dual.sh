@@ -35,6 +35,11 @@ observe() {
 	return 0
 }
 
+# promotable N: after a monitor of each node.
+promotable() {
+	observe 1 && observe 2 && [[ $(attribute "$1" master-db) == [1-9]* ]]
+}
+
 shows() {
 	observe "$1" && attribute "$1" db-degraded | tee /dev/stderr | grep -q "$2"
 }

@@ -45,6 +45,11 @@ healthy() {
 	eventually 60 healthy_now
 }
 
+# Prints an identifier of the node's data files, which a full copy changes.
+data_files() {
+	stat -c %i:%w "$WORK/db$1/ibdata1"
+}
+
 # switchover FROM TO
 switchover() {
 	agent "$1" demote && elect "$2" "$1" && healthy
