@@ -419,7 +419,7 @@ $(B)/metadata/%.o: common/ocf/metadata.S $(B)/metadata/%.xml
 
 fence_documents = $(foreach n,$1 $($1_ALSO),ocf-metadata/$n.xml)
 fence_names = $(subst $(empty) $(empty),$(comma),$(strip $1 $($1_ALSO)))
-$(FENCES:%=$(B)/metadata/%.o): $(B)/metadata/%.o: common/ocf/fence_metadata.S $$(call fence_documents,$$*)
+$(FENCES:%=$(B)/metadata/%.o): $(B)/metadata/%.o: common/fence/fence_metadata.S $$(call fence_documents,$$*)
 	$(call say,EMBED,ocf-metadata/$*.xml)
 	@mkdir -p $(@D)
 	$(Q)$(CC) -c -DFENCE_NAMES='$(call fence_names,$*)' -o $@ $<
@@ -442,7 +442,7 @@ $(AGENTS:%=$(B)/agents/%): $(B)/agents/%: $(O)/common/ocf/agent_main.o $(B)/meta
 	@mkdir -p $(@D)
 	$(Q)$(link) $^ $(call libs,$($*_PKGS))
 
-$(FENCES:%=$(B)/fence/%): $(B)/fence/%: $(O)/common/ocf/fence_main.o $(B)/metadata/%.o $(B)/rooms/%.a $(LIBCOMMON) $(VERSION_O)
+$(FENCES:%=$(B)/fence/%): $(B)/fence/%: $(O)/common/fence/fence_main.o $(B)/metadata/%.o $(B)/rooms/%.a $(LIBCOMMON) $(VERSION_O)
 	$(call say,LINK,$@)
 	@mkdir -p $(@D)
 	$(Q)$(link) $^ $(call libs,$($*_PKGS))

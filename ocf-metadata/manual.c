@@ -12,9 +12,9 @@
 
 #include "base/line.h"
 #include "base/num.h"
+#include "fence/fence.h"
 #include "ocf/agent.h"
 #include "ocf/exit.h"
-#include "ocf/fence.h"
 #include "render.h"
 
 #define ROFF_COLUMNS 78

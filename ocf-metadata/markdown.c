@@ -8,8 +8,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "fence/fence.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
 #include "ocf/params.h"
 #include "ocf/usage.h"
 #include "render.h"

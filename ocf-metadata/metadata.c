@@ -15,8 +15,8 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "fence/fence.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
 #include "ocf/usage.h"
 #include "render.h"
 

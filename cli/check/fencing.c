@@ -9,7 +9,7 @@
 #include "cli/fencing/probe.h"
 #include "cli/memory.h"
 #include "cli/text.h"
-#include "ocf/fence_map.h"
+#include "fence/fence_map.h"
 
 #define PROBES_TIMEOUT_MS 35000 /* for all devices; two silent ones fit */
 

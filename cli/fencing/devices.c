@@ -7,7 +7,7 @@
 #include <strings.h>
 
 #include "cli/memory.h"
-#include "ocf/fence.h"
+#include "fence/fence.h"
 
 bool uses_watchdog_fencing(const struct cib *cib)
 {

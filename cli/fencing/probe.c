@@ -11,10 +11,10 @@
 #include "base/line.h"
 #include "cli/cluster/program.h"
 #include "cli/memory.h"
+#include "fence/fence_input.h"
+#include "fence/fence_map.h"
 #include "host/proc.h"
 #include "host/spawn.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_map.h"
 
 #define FENCE_AGENT_DIRECTORY "/usr/sbin/" /* where Pacemaker looks for them */
 #define FENCER_PROGRAM "/pacemaker-fenced"

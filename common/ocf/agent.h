@@ -3,7 +3,7 @@
  * The definition of an agent: one const table.
  *
  * Each agent's directory defines `const struct agent agent`. The same table is linked with
- * ocf/agent_main.c (resource agents) or ocf/fence_main.c (fence agents), and with the metadata
+ * ocf/agent_main.c (resource agents) or fence/fence_main.c (fence agents), and with the metadata
  * renderer in ocf-metadata/.
  *
  * Source: OCF Resource Agent API 1.1, https://github.com/ClusterLabs/OCF-spec (ra/1.1).
@@ -92,7 +92,7 @@ struct agent {
 	int (*enter_namespace)(struct call *call, const void *config);
 
 	/*
-	 * Set for a fence agent (ocf/fence.h), which defines no actions, role_ops, check_host or
+	 * Set for a fence agent (fence/fence.h), which defines no actions, role_ops, check_host or
 	 * enter_namespace.
 	 */
 	const struct fence_ops *fence_ops;

@@ -11,12 +11,12 @@
 #include <stddef.h>
 
 #include "cloud/cloud.h"
+#include "fence/fence.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
 #include "ocf/param.h"
 
 struct fence_cloud_config {
-	struct fence_config fence; /* must be the first member; see ocf/fence.h */
+	struct fence_config fence; /* must be the first member; see fence/fence.h */
 	struct cloud_config cloud;
 	int provider; /* of fence_cloud only: index into cloud_providers */
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * fence_cloud: implements the fence agent interface (ocf/fence.h) with a provider's API (cloud/power.h).
+ * fence_cloud: implements the fence agent interface (fence/fence.h) with a provider's API (cloud/power.h).
  */
 
 #include <ctype.h>

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/fault.h"
+#include "fence/fence_params.h"
 #include "fence_cloud/config.h"
-#include "ocf/fence_params.h"
 #include "ocf/params.h"
 
 #define CONFIG_FIELD(kind, member) PARAM_FIELD(kind, struct fence_cloud_config, member)

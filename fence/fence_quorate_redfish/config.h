@@ -2,11 +2,11 @@
 /* The parsed parameters of fence_quorate_redfish. See params.c for their descriptions. */
 #pragma once
 
-#include "ocf/fence.h"
+#include "fence/fence.h"
 #include "ocf/param.h"
 
 struct redfish_config {
-	struct fence_config fence; /* must be the first member; see ocf/fence.h */
+	struct fence_config fence; /* must be the first member; see fence/fence.h */
 	const char *ip;
 	int ipport;
 	const char *username, *password, *password_file;

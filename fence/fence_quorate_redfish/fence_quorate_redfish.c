@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * fence_quorate_redfish: implements the fence agent interface (ocf/fence.h) with a Redfish BMC (bmc.h).
+ * fence_quorate_redfish: implements the fence agent interface (fence/fence.h) with a Redfish BMC (bmc.h).
  */
 
 #include <errno.h>

@@ -5,7 +5,7 @@
 #include <errno.h>
 
 #include "base/fault.h"
-#include "ocf/fence_params.h"
+#include "fence/fence_params.h"
 
 #define CONFIG_PARAM(kind, member) PARAM_MEMBER(kind, struct redfish_config, member)
 

@@ -23,13 +23,13 @@
 #include "base/fault.h"
 #include "cloud/auth.h"
 #include "cloud/openrc.h"
+#include "fence/fence_input.h"
+#include "fence/fence_map.h"
+#include "fence/fence_params.h"
 #include "fence_quorate_redfish/connection.h"
 #include "http/http.h"
 #include "http/proxy.h"
 #include "ocf/agent.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_map.h"
-#include "ocf/fence_params.h"
 #include "ocf/params.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

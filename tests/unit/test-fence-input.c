@@ -14,9 +14,9 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "fence/fence_input.h"
+#include "fence/fence_params.h"
 #include "ocf/agent.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_params.h"
 
 static const struct param table_params[] = {
 	FENCE_PARAMS("50", "5", "5"),

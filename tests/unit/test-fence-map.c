@@ -10,8 +10,8 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_map.h"
+#include "fence/fence_input.h"
+#include "fence/fence_map.h"
 
 #define PAIR(name, value) "<nvpair id=\"i\" name=\"" name "\" value=\"" value "\"/>\n"
 #define MAP(value) PAIR("pcmk_host_map", value)

@@ -21,11 +21,11 @@
 
 #include <cmocka.h>
 
+#include "fence/fence.h"
+#include "fence/fence_map.h"
+#include "fence/fence_peer.h"
+#include "fence/fence_priority.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_map.h"
-#include "ocf/fence_peer.h"
-#include "ocf/fence_priority.h"
 #include "scratch.h"
 #include "simulated-loop.h"
 

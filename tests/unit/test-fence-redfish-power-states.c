@@ -10,10 +10,10 @@
 #include <cmocka.h>
 
 #include "base/attr.h"
+#include "fence/fence.h"
 #include "fence_quorate_redfish/bmc.h"
 #include "fence_quorate_redfish/config.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
 
 static const char *power_state;
 static bool overloaded;

@@ -14,11 +14,11 @@
 
 #include <cmocka.h>
 
+#include "fence/fence.h"
+#include "fence/fence_input.h"
+#include "fence/fence_map.h"
+#include "fence/fence_peer.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_map.h"
-#include "ocf/fence_peer.h"
 #include "scratch.h"
 #include "simulated-loop.h"
 

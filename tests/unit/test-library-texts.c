@@ -18,8 +18,6 @@
 #include <cmocka.h>
 #include <jansson.h>
 
-#include "ipvs-exchange.h"
-#include "scratch.h"
 #include "balancer/lb_config.h"
 #include "balancer/reader.h"
 #include "balancer/registry.h"
@@ -29,11 +27,13 @@
 #include "base/line.h"
 #include "base/log.h"
 #include "cloud/variables.h"
+#include "fence/fence.h"
+#include "ipvs-exchange.h"
 #include "ipvs/check/exchange.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
-#include "ocf/fence.h"
 #include "ocf/record.h"
+#include "scratch.h"
 #include "text/json.h"
 #include "text/xml.h"
 

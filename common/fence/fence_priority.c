@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ocf/fence_priority.h"
+#include "fence/fence_priority.h"
 
 #include <strings.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ocf/fence_peer.h"
+#include "fence/fence_peer.h"
 
 #include "base/deadline.h"
 #include "cluster/pacemaker.h"

@@ -18,7 +18,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/log.h"
-#include "ocf/fence_race.h"
+#include "fence/fence_race.h"
 
 struct agent;
 struct buf;
@@ -48,7 +48,7 @@ enum fence_method {
 	FENCE_METHOD_CYCLE,
 };
 
-/* Parameters common to all fence agents; see FENCE_PARAMS in ocf/fence_params.h. */
+/* Parameters common to all fence agents; see FENCE_PARAMS in fence/fence_params.h. */
 struct fence_config {
 	const char *action, *plug, *plug_separator, *list_separator;
 	int method; /* enum fence_method */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ocf/fence_map.h"
+#include "fence/fence_map.h"
 
 #include <errno.h>
 #include <regex.h>
@@ -13,11 +13,11 @@
 #include "base/hash.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "fence/fence.h"
+#include "fence/fence_input.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_input.h"
 
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define DELAY_MAX_MS 86400000

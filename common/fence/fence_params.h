@@ -9,7 +9,7 @@
  */
 #pragma once
 
-#include "ocf/fence.h"
+#include "fence/fence.h"
 #include "ocf/param.h"
 
 #define FENCE_FIELD(kind, member) PARAM_FIELD(kind, struct fence_config, member)

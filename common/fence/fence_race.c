@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ocf/fence_race.h"
+#include "fence/fence_race.h"
 
 #include <inttypes.h>
 #include <limits.h>

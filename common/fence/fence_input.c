@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "ocf/fence_input.h"
+#include "fence/fence_input.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -15,10 +15,10 @@
 
 #include "base/line.h"
 #include "base/version.h"
+#include "fence/fence.h"
+#include "fence/fence_input.h"
+#include "fence/fence_map.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_input.h"
-#include "ocf/fence_map.h"
 #include "ocf/params.h"
 
 #define STDIN_TIMEOUT_MS 10000
@@ -30,7 +30,7 @@
 #define ERROR_REPORT_NOT_BEFORE_MS                                                                 \
 	3000 /* earlier failures of single requests are often transient */
 
-/* The rendered metadata for all names of the program (ocf/fence_metadata.S). */
+/* The rendered metadata for all names of the program (fence/fence_metadata.S). */
 extern const char fence_metadata[];
 
 static char alarm_exit_reason[128];

@@ -10,9 +10,9 @@
 
 #include "base/fault.h"
 #include "base/version.h"
+#include "fence/fence.h"
+#include "fence/fence_input.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_input.h"
 
 #define GETOPT_OPTIONS_MAX 64
 #define OPTION_NAME_MAX 48

@@ -11,9 +11,9 @@
 
 #include "base/line.h"
 #include "cluster/node_attribute.h"
+#include "fence/fence.h"
+#include "fence/fence_map.h"
 #include "ocf/agent.h"
-#include "ocf/fence.h"
-#include "ocf/fence_map.h"
 
 #define TRACE_LINE_MAX 512 /* maximum line length in bytes */
 #define ERROR_REPORT_TIMEOUT_MS 1000

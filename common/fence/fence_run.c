@@ -14,18 +14,18 @@
 #include <sys/param.h>
 #include <sys/utsname.h>
 
-#include "base/deadline.h"
 #include "base/buf.h"
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/hash.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "fence/fence.h"
+#include "fence/fence_map.h"
+#include "fence/fence_peer.h"
+#include "fence/fence_priority.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
-#include "ocf/fence.h"
-#include "ocf/fence_map.h"
-#include "ocf/fence_peer.h"
-#include "ocf/fence_priority.h"
 #include "ocf/params.h"
 
 #define PLUGS_MAX 32
@@ -519,7 +519,7 @@ static bool send_off_and_check_stays_off(struct fence_run *run, struct plug_prog
 }
 
 /*
- * Returns whether a power-off may be sent now (ocf/fence_race.h). Sleeps until this node's turn if
+ * Returns whether a power-off may be sent now (fence/fence_race.h). Sleeps until this node's turn if
  * another poll could overrun it. Once the device has accepted a request, the race is decided.
  */
 static bool await_turn(struct fence_run *run)
