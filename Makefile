@@ -14,9 +14,10 @@
 #   agents/ROOM/DAEMON.mk    DAEMON_PKGS := ...       build/libexec/DAEMON, from
 #                                                     agents/ROOM/DAEMON_main.c; quorate-X is also
 #                                                     linked into sbin unless X ends in "d"
-#   cli/quorate.mk           quorate_PKGS := ...      build/libexec/quorate, from cli/
-# A "room" is the source directory of an agent or of the command. Its objects, except *_main.c, form an
-# archive, so that an executable contains only the code that it calls.
+#   cli/quorate.mk           quorate_PKGS := ...      build/libexec/quorate, from cli/; likewise
+#                                                     quorate-readyd, from readyd/
+# A "room" is the source directory of an agent, the command or that daemon. Its objects, except *_main.c,
+# form an archive, so that an executable contains only the code that it calls.
 
 .DEFAULT_GOAL := all
 ifeq ($(MAKELEVEL) $(filter -j% --jobserver%,$(MAKEFLAGS)),0 )
@@ -85,7 +86,7 @@ ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed -Wl,--gc-sections \
 
 # Sources and outputs ----------------------------------------------------------------------------
 
-MANIFESTS := $(sort $(wildcard agents/*/*.mk cli/*.mk fence/*/*.mk))
+MANIFESTS := $(sort $(wildcard agents/*/*.mk cli/*.mk readyd/*.mk fence/*/*.mk))
 include $(MANIFESTS)
 names = $(notdir $(patsubst %/,%,$(dir $(foreach m,$(filter $1/%,$(MANIFESTS)),\
 	$(if $(filter $(notdir $(patsubst %/,%,$(dir $m))),$(basename $(notdir $m))),$m)))))
@@ -94,19 +95,19 @@ FENCES := $(call names,fence)
 FENCE_NAMES := $(foreach f,$(FENCES),$f $($f_ALSO))
 ROOMS := $(AGENTS) $(FENCES)
 ALL_ROOMS := $(sort $(notdir $(patsubst %/,%,$(dir $(MANIFESTS)))))
-DAEMON_MAINS := $(sort $(wildcard agents/*/*_main.c cli/*_main.c))
+DAEMON_MAINS := $(sort $(wildcard agents/*/*_main.c cli/*_main.c readyd/*_main.c))
 DAEMONS := $(patsubst %_main.c,%,$(notdir $(DAEMON_MAINS)))
 TOOLS := $(filter-out %d,$(filter quorate quorate-%,$(DAEMONS)))
 
 objects = $(patsubst %.c,$(O)/%.o,$(filter-out %_main.c,$(sort $(wildcard $(addsuffix /*.c,$1)))))
-room = $(patsubst %/,%,$(wildcard agents/$1/ agents/$1/*/ fence/$1/ $(if $(filter cli,$1),cli/ cli/*/)))
+room = $(patsubst %/,%,$(wildcard agents/$1/ agents/$1/*/ fence/$1/ $(if $(filter cli readyd,$1),$1/ $1/*/)))
 archives = $(foreach r,$1,$(B)/rooms/$r.a)
 
 TEST_SOURCES := $(sort $(wildcard tests/unit/test-*.c \
 	$(foreach s,host conformance cluster kernel lab bench,tests/$s/*.c)))
 programs = $(patsubst %.c,$(B)/%,$(filter $(foreach s,$1,tests/$s/%),$(TEST_SOURCES)))
 FUZZ := $(patsubst tests/fuzz/%.c,%,$(sort $(wildcard tests/fuzz/fuzz-*.c)))
-C_FILES = $(sort $(wildcard $(foreach d,common/* agents/* agents/*/* cli cli/* fence/* ocf-metadata tests/*,$d/*.[ch])))
+C_FILES = $(sort $(wildcard $(foreach d,common/* agents/* agents/*/* cli cli/* readyd fence/* ocf-metadata tests/*,$d/*.[ch])))
 
 PRELOADS := $(patsubst %.c,$(B)/%.so,$(wildcard tests/preload/*.c))
 LIBCOMMON := $(B)/libcommon.a
@@ -478,7 +479,7 @@ test_libs = $(foreach r,$(ALL_ROOMS),$(if $(call includes,$r,$1),$(call archives
 own_headers = $(shell sed -n 's/^#include "\([^/"]*\)\.h"$$/\1/p' $1)
 support = $(patsubst %.c,$(O)/%.o,$(wildcard $(patsubst %,tests/unit/%.c,$(call own_headers,$1))))
 $(B)/tests/cluster/rsync-wrong-history: private ALL_LDFLAGS += -Wl,--wrap=lineage_contains,--wrap=lineage_compare
-$(O)/cli/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
+$(O)/cli/%.o $(O)/readyd/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
 
 $(call programs,unit host conformance cluster kernel lab bench): $(B)/%: $(O)/%.o \
 		$(B)/tests/unit/support.a $(TEST_ARCHIVES) | $(VERSION_O)

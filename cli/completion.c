@@ -2,10 +2,10 @@
 /* Shell completion of names from the running cluster. Without a cluster there are no candidates. */
 
 #include "base/deadline.h"
-#include "cli/cluster/program.h"
-#include "cli/cluster/xml.h"
+#include "base/text.h"
+#include "cib/program.h"
+#include "cib/xml.h"
 #include "cli/subcommands.h"
-#include "cli/text.h"
 
 #define COMPLETION_TIMEOUT_MS 3000
 

@@ -8,10 +8,10 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/num.h"
-#include "cli/cluster/cib_load.h"
-#include "cli/json_members.h"
+#include "cib/cib_load.h"
 #include "cli/legacy_phrases.h"
-#include "cli/memory.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 #include "command/query.h"
 #include "daemon/control.h"
 

@@ -2,7 +2,7 @@
 
 #include "cli/legacy_phrases.h"
 
-#include "cli/text.h"
+#include "base/text.h"
 #include "ocf/degraded_code.h"
 
 const char *legacy_degraded_code(const char *text)

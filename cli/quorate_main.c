@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* quorate(8): the administrator's command for the whole cluster. */
 
-#include "cli/memory.h"
 #include "cli/subcommands.h"
 #include "command/dispatch.h"
+#include "command/memory.h"
 
 static const struct command mysql_command = {
 	.name = "mysql",

@@ -9,9 +9,9 @@
 #include "base/encoding.h"
 #include "base/fault.h"
 #include "base/line.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
+#include "command/memory.h"
 #include "host/spawn.h"
 
 #define SENDMAIL_PATH "/usr/sbin/sendmail"

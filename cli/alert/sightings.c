@@ -6,12 +6,12 @@
 #include <stdarg.h>
 
 #include "base/num.h"
+#include "base/text.h"
 #include "cli/cluster/backup.h"
-#include "cli/json_members.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
-#include "cli/text.h"
 #include "cli/timeline/events.h"
+#include "command/json_members.h"
 
 struct sighting *observation_add(struct observation *observation, enum problem_kind kind,
 				 const char *subject, const char *node, const char *format, ...)

@@ -4,7 +4,7 @@
 
 #include <sys/param.h>
 
-#include "cli/json_members.h"
+#include "command/json_members.h"
 
 #define TABLE_VERSION 1
 #define TABLE_NUMBER_MAX (1LL << 40) /* so that no calculation overflows */

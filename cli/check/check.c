@@ -8,10 +8,10 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cib/cib_load.h"
+#include "cib/program.h"
 #include "cli/check/rules.h"
-#include "cli/cluster/cib_load.h"
 #include "cli/cluster/corosync_conf.h"
-#include "cli/cluster/program.h"
 #include "cli/cluster/saved.h"
 #include "cli/host/host.h"
 #include "cli/subcommands.h"

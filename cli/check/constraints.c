@@ -6,14 +6,14 @@
 
 #include <string.h>
 
+#include "base/text.h"
+#include "cib/cib.h"
+#include "cib/schedule.h"
 #include "cli/check/rules.h"
 #include "cli/check/writers.h"
-#include "cli/cluster/cib.h"
-#include "cli/cluster/schedule.h"
 #include "cli/cluster/state.h"
 #include "cli/cluster/writers.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 
 enum order_simulation_result {
 	ORDER_NOT_SIMULATED, /* the scheduler could not be run */

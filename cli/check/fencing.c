@@ -4,11 +4,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
 #include "cli/check/rules.h"
 #include "cli/fencing/devices.h"
 #include "cli/fencing/probe.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 #include "fence/fence_map.h"
 
 #define PROBES_TIMEOUT_MS 35000 /* for all devices; two silent ones fit */

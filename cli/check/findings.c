@@ -8,11 +8,11 @@
 #include <string.h>
 
 #include "base/shell.h"
+#include "base/text.h"
+#include "cib/program.h"
 #include "cli/cluster/corosync_conf.h"
-#include "cli/cluster/program.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 const char *fix_risk_warning(const struct fix *fix)
 {

@@ -14,7 +14,7 @@
 
 #include "base/attr.h"
 #include "base/buf.h"
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 struct record;
 

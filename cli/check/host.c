@@ -11,11 +11,11 @@
 #include "base/inet.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "base/text.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/floatip.h"
 #include "cli/host/facts.h"
 #include "cli/host/host.h"
-#include "cli/text.h"
 
 static const char *host_node_name(const struct check_input *input)
 {

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/check/rules.h"
-#include "cli/json_members.h"
-#include "cli/text.h"
+#include "command/json_members.h"
 
 /* The rule is named after the option. */
 static void rule_maintenance_or_stop_all(const struct check_input *input, struct findings *findings)

@@ -8,13 +8,13 @@
 #include <string.h>
 
 #include "base/num.h"
+#include "base/text.h"
+#include "cib/cib.h"
 #include "cli/check/rules.h"
-#include "cli/cluster/cib.h"
 #include "cli/cluster/floatip.h"
 #include "cli/cluster/writers.h"
-#include "cli/json_members.h"
 #include "cli/takeover/obstacles.h"
-#include "cli/text.h"
+#include "command/json_members.h"
 
 /*
  * Suggested intervals of a monitor with role=Stopped. A node without a carrier does not wait for the report of a
@@ -423,7 +423,7 @@ static bool precedes_vip_in_group(const struct resource_rule_context *check)
 }
 
 /*
- * vip and ipvs clear their transient failures (cli/readyd/), unless a setting prevents it. An address
+ * vip and ipvs clear their transient failures (readyd/), unless a setting prevents it. An address
  * also stays down with a check that it requires, or with an earlier member of its group.
  */
 static void rule_stays_down_after_failure(const struct resource_rule_context *check)

@@ -3,13 +3,13 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/check/rules.h"
 #include "cli/host/endpoints.h"
 #include "cli/host/facts.h"
 #include "cli/host/host.h"
 #include "cli/host/nginx.h"
 #include "cli/host/ports.h"
-#include "cli/text.h"
 
 /* A resource with its own data directory and configuration can coexist with the packaged service. */
 static bool conflicts_with_systemd_unit(const struct cib *cib, const struct cib_primitive *resource,

@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "base/num.h"
+#include "base/text.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/floatip.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define RSYNC_AGENT_DEFAULT_PORT 1873
 #define TCP_PORT_COUNT 65536

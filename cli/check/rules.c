@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "cli/cluster/program.h"
+#include "cib/program.h"
 #include "cli/cluster/saved.h"
-#include "cli/json_members.h"
+#include "command/json_members.h"
 
 /* These are omitted so that crm_verify reports only configuration errors, not resource failures. */
 static bool is_cib_status_child(const xmlNode *element, const void *context)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* Finds an nginx that could not start again, and an nginx or php-fpm that an update has not restarted. */
 
+#include "base/text.h"
 #include "cli/check/rules.h"
 #include "cli/host/facts.h"
 #include "cli/host/nginx.h"
 #include "cli/host/ports.h"
-#include "cli/text.h"
 
 /* A file may be missing only because its file system is mounted on another node. */
 static bool error_may_be_harmless(const struct cib *cib, const char *error)

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cluster/writers.h"
-#include "cli/text.h"
 
 static void suggest_colocation(const struct cib *cib, const char *address,
 			       const struct cib_primitive *database, struct findings *findings)

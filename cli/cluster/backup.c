@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "base/num.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 static long long recorded_time(const struct cib *cib, const char *name)
 {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/buf.h"
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 /* The space distinguishes it from a resource or node. */
 #define BACKUP_NOTICE_SUBJECT "site backup"

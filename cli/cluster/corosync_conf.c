@@ -10,9 +10,9 @@
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
+#include "command/memory.h"
 
 #define DEFAULT_TOKEN_TIMEOUT_MS 3000	 /* corosync 3.1's defaults */
 #define DEFAULT_TOKEN_COEFFICIENT_MS 650 /* for each node after the second */

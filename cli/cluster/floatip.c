@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 
 #include "base/inet.h"
-#include "cli/text.h"
+#include "base/text.h"
 
 static const char *first_parameter(const struct cib *cib, const struct cib_primitive *resource,
 				   const char *const names[])

@@ -2,7 +2,7 @@
 /* What the parameters of a floatip resource imply. Each function returns false or NULL for another agent. */
 #pragma once
 
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 /* `providers` is a list of names, separated by spaces. */
 bool is_floatip_at(const struct cib *cib, const struct cib_primitive *resource,

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "cli/memory.h"
+#include "command/memory.h"
 
 /* How the colocations found so far relate the resource to one primitive. */
 struct relation {

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/hash.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/memory.h"
 
 struct constraint_side {
 	const char *resource_ref;

@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 /* The dependent is ordered after the prerequisite, or placed relative to it. */
 struct dependency {

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
+#include "cib/program.h"
+#include "command/memory.h"
 
 int agent_catalog_add(struct agent_catalog *catalog, const char *agent, const char *text,
 		      size_t length)

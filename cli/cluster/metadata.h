@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 #include "ocf/record.h"
 
 struct deadline;

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "cli/cluster/program.h"
-#include "cli/cluster/schedule.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
+#include "cib/schedule.h"
 #include "ocf/exit.h"
 
 /* Every Pacemaker 2 supports this one. Below it, fail counts of individual operations are ignored. */

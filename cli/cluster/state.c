@@ -8,18 +8,13 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/cluster/program.h"
+#include "base/text.h"
+#include "cib/program.h"
 #include "cli/legacy_phrases.h"
-#include "cli/text.h"
 #include "ocf/call.h"
 #include "ocf/degraded_code.h"
 
 #define LIVENESS_QUERY_TIMEOUT_MS 5000
-
-bool xml_attr_is_true(const xmlNode *element, const char *name)
-{
-	return xml_attr_equals(element, name, "true");
-}
 
 const xmlNode *state_section(const struct cluster_state *state, const char *name)
 {

@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #include "base/buf.h"
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 struct deadline;
 
@@ -116,8 +116,6 @@ const char *state_node_status(const xmlNode *node);
 bool state_node_is_online(const struct cluster_state *state, const char *name);
 
 bool state_fencing_enabled(const struct cluster_state *state);
-
-bool xml_attr_is_true(const xmlNode *element, const char *name);
 
 /* Returns a node attribute's value, or NULL. */
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name);

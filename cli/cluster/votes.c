@@ -5,10 +5,10 @@
 #include <stdint.h>
 
 #include "base/num.h"
+#include "base/text.h"
+#include "cib/program.h"
 #include "cli/cluster/corosync_conf.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 
 /* Returns the number at the start of the text, which may be NULL, or 0. */
 static long long leading_number(const char *text)

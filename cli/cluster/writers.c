@@ -4,10 +4,10 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cluster/floatip.h"
 #include "cli/cluster/follows.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 #include "ocf/degraded_code.h"
 #include "ocf/start_gate.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "cli/memory.h"
+#include "command/memory.h"
 #include "fence/fence.h"
 
 bool uses_watchdog_fencing(const struct cib *cib)

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "cli/json_members.h"
 #include "cli/timeline/logs.h"
+#include "command/json_members.h"
 
 /* An error that was logged this long before the last failure belongs to an earlier incident. */
 #define FENCING_ERROR_AGE_MAX_MS 3600000

@@ -9,8 +9,8 @@
 
 #include "base/deadline.h"
 #include "base/line.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
+#include "cib/program.h"
+#include "command/memory.h"
 #include "fence/fence_input.h"
 #include "fence/fence_map.h"
 #include "host/proc.h"

@@ -8,7 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/cluster/cib_load.h"
+#include "cib/cib_load.h"
 #include "cli/cluster/follows.h"
 #include "cli/subcommands.h"
 #include "cluster/node_attribute.h"

@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "base/openssl.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 /* ACME renews a certificate when a third of its lifetime is left, and site-certificate complains at a sixth. */
 #define OVERDUE_LIFETIME_DIVISOR 6

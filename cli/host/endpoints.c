@@ -7,8 +7,8 @@
 
 #include "base/inet.h"
 #include "base/num.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/memory.h"
 
 #define ENDPOINT_TEXT_MAX (INET_TEXT_MAX + 16)
 #define ENDPOINT_LIST_SIZE_MAX 16384 /* bytes; limits the time for comparing two lists */

@@ -5,7 +5,7 @@
 #include <errno.h>
 
 #include "base/line.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 #include "ocf/record.h"
 
 #define HOST_FACT_KEY_MAX 320

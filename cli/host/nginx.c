@@ -4,11 +4,11 @@
 
 #include <unistd.h>
 
-#include "cli/cluster/cib.h"
-#include "cli/cluster/program.h"
+#include "base/text.h"
+#include "cib/cib.h"
+#include "cib/program.h"
 #include "cli/host/facts.h"
 #include "cli/host/ports.h"
-#include "cli/text.h"
 
 bool resource_is_nginx(const struct cib_primitive *resource)
 {

@@ -7,13 +7,13 @@
 #include <string.h>
 
 #include "base/num.h"
-#include "cli/cluster/cib.h"
-#include "cli/cluster/program.h"
+#include "base/text.h"
+#include "cib/cib.h"
+#include "cib/program.h"
 #include "cli/host/endpoints.h"
 #include "cli/host/facts.h"
 #include "cli/host/server_config.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 #include "host/proc.h"
 #include "host/scope.h"
 

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/host/endpoints.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "command/memory.h"
 #include "text/config_files.h"
 
 struct config_reader {

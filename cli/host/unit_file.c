@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/memory.h"
 
 #define UNIT_FILE_BOM "\xef\xbb\xbf"
 #define WHITESPACE " \t\r"

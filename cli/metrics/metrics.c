@@ -11,15 +11,15 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/file.h"
+#include "cib/cib_load.h"
+#include "cib/program.h"
 #include "cli/cluster/backup.h"
-#include "cli/cluster/cib_load.h"
-#include "cli/cluster/program.h"
 #include "cli/fencing/fencing.h"
 #include "cli/host/certificate.h"
-#include "cli/json_members.h"
 #include "cli/metrics/samples.h"
 #include "cli/subcommands.h"
 #include "cli/takeover/failover.h"
+#include "command/json_members.h"
 
 /* for each source, so that one that hangs does not hide the others */
 #define METRICS_SOURCE_TIMEOUT_MS 10000

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/line.h"
-#include "cli/fencing/fencing.h"
+#include "base/text.h"
 #include "cli/cluster/writers.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "cli/fencing/fencing.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 static void exposition_add_labels(const char *const labels[], struct buf *series)
 {

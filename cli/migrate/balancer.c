@@ -10,10 +10,10 @@
 #include "balancer/lb_config.h"
 #include "base/deadline.h"
 #include "base/inet.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/convert.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 #include "net/addr.h"
 #include "net/netlink.h"
 

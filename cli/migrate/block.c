@@ -9,9 +9,9 @@
 #include "balancer/keepalived_lines.h"
 #include "balancer/pool.h"
 #include "base/num.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define DEFAULT_VRRP_PRIORITY 100
 #define BLOCK_DEPTH_MAX 16 /* deeper blocks are flattened into their parent */

@@ -7,13 +7,13 @@
 #include "balancer/keepalived_lines.h"
 #include "balancer/source.h"
 #include "base/fault.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"
 #include "cli/migrate/vrrp.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* Limits for one file. A load balancer's blocks do not count, because its parser has its own limits. */
 #define BLOCK_LINES_MAX 2000 /* top-level lines, and lines within one top-level block */

@@ -11,11 +11,11 @@
 
 #include "base/inet.h"
 #include "base/num.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/convert.h"
 #include "cli/migrate/text_lines.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* Returns whether an earlier call passed the same words: a line repeated in another node's file. */
 static bool test_and_set_line_seen(struct plan *plan, char *const *words)

@@ -14,10 +14,10 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/shell.h"
-#include "cli/cluster/cib_load.h"
+#include "base/text.h"
+#include "cib/cib_load.h"
 #include "cli/migrate/convert.h"
 #include "cli/subcommands.h"
-#include "cli/text.h"
 
 #define CIB_AND_METADATA_TIMEOUT_MS 60000
 #define MIGRATE_FILES_MAX 64

@@ -9,8 +9,8 @@
 
 #include "base/line.h"
 #include "base/shell.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 void plan_init(struct plan *plan)
 {

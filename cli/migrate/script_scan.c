@@ -14,11 +14,11 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/convert.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define SCRIPT_SIZE_MAX ((size_t)256 * 1024)
 #define SCRIPT_FILES_MAX 16 /* that are read for one command */

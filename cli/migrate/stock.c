@@ -12,10 +12,10 @@
 
 #include "base/num.h"
 #include "base/shell.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/convert.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* The change to one resource, as a patch for `cibadmin --modify`. */
 struct agent_conversion {

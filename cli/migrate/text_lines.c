@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "cli/memory.h"
+#include "command/memory.h"
 
 /* Appends one physical line. Returns whether the next one continues it. */
 static bool append_physical_line(struct line_tokenizer *lines)

@@ -10,11 +10,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/convert.h"
-#include "cli/text.h"
 #include "command/command.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 #include "host/spawn.h"
 #include "ocf/exit.h"
 

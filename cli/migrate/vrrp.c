@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "base/num.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/convert.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* Appends a line to the list that the file's index holds for that kind of key. */
 static void vrrp_index_add(struct plan *plan, json_t *index, const char *kind, const char *name,

@@ -7,12 +7,12 @@
 
 #include "base/inet.h"
 #include "base/num.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* The options of an address that ocf:quorate:vip supports, and those that have no value. */
 #define SUPPORTED_ADDRESS_OPTIONS "dev brd broadcast label preferred_lft noprefixroute"

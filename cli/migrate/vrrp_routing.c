@@ -10,12 +10,12 @@
 #include <string.h>
 
 #include "base/inet.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
+#include "base/text.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define FIRST_ROUTING_RULE_PRIORITY 16384 /* keepalived counts down for each family */
 

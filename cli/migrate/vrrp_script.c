@@ -14,12 +14,12 @@
 
 #include "base/num.h"
 #include "base/shell.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
 #include "cli/migrate/block.h"
 #include "cli/migrate/plan.h"
 #include "cli/migrate/vrrp.h"
 #include "cluster/node_attribute.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* How /bin/sh would treat a command, compared with keepalived 2, which only splits it into words. */
 enum script_sh_compat {

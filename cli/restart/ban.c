@@ -5,9 +5,9 @@
 #include <time.h>
 
 #include "base/deadline.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
+#include "command/memory.h"
 
 #define CIBADMIN_TIMEOUT_MS 30000
 #define RULE_ID_PREFIX BAN_ID "-by-"

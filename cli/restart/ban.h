@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 #define BAN_ID "quorate-restart"
 

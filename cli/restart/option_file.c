@@ -10,7 +10,7 @@
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 #define OPTION_FILE_SIZE_MAX (1U << 20)
 #define IGNORE_CASE_PATTERN                                                                        \

@@ -5,13 +5,13 @@
 #include <errno.h>
 
 #include "base/fault.h"
+#include "base/text.h"
 #include "cli/cluster/writers.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
 #include "cli/restart/ban.h"
 #include "cli/switchover/constraint.h"
-#include "cli/text.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define LAG_MAX_S 10 /* what a switchover accepts by default */
 

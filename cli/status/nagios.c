@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/line.h"
+#include "base/text.h"
 #include "cli/cluster/writers.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
 #include "cli/status/screen.h"
-#include "cli/text.h"
+#include "command/json_members.h"
 
 /* NRPE 2 truncates the line, with its performance data, at 1023 bytes */
 #define NAGIOS_TEXT_MAX 700

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/json_members.h"
+#include "command/json_members.h"
 
 #define SCREEN_COLUMNS 80
 #define STATUS_NAME_START_COL 12 /* column of a resource's name */

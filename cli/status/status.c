@@ -12,15 +12,15 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "cib/cib_load.h"
 #include "cli/check/findings.h"
-#include "cli/cluster/cib_load.h"
 #include "cli/daemons.h"
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
 #include "cli/subcommands.h"
 #include "cli/takeover/failover.h"
+#include "command/json_members.h"
 
 #define STATUS_TIMEOUT_MS 30000
 #define NAGIOS_TIMEOUT_S 40 /* also limits the queries of daemons, which have their own timeouts */

@@ -10,15 +10,15 @@
 
 #include "base/buf.h"
 #include "base/num.h"
+#include "base/text.h"
 #include "cli/check/writers.h"
 #include "cli/cluster/backup.h"
 #include "cli/cluster/writers.h"
 #include "cli/daemons.h"
 #include "cli/fencing/devices.h"
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
 #include "cli/legacy_phrases.h"
-#include "cli/text.h"
+#include "command/json_members.h"
 #include "ocf/exit.h"
 #include "ocf/rejected_params.h"
 

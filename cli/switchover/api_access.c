@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
+#include "cib/program.h"
 #include "cli/switchover/probe.h"
 #include "cluster/node_attribute.h"
+#include "command/memory.h"
 #include "ocf/readiness_report.h"
 
 #define REPORT_POLL_INTERVAL_MS 250

@@ -14,13 +14,13 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
 #include "cli/switchover/catch_up.h"
 #include "cli/switchover/constraint.h"
 #include "cli/switchover/writers.h"
 #include "cli/takeover/obstacles.h"
 #include "cli/takeover/pending_starts.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 /* most constraints to test as the cause of a refusal, at two simulations each */
 #define SUSPECT_CONSTRAINTS_MAX 12

@@ -8,7 +8,7 @@
 
 #include "base/fault.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
+#include "command/json_members.h"
 
 #define RSYNC_POLL_INTERVAL_MS 200
 #define SHORT_ROUND_MS 1000 /* a backlog that takes this long may be left to the demotion */

@@ -13,8 +13,8 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/cluster/program.h"
-#include "cli/memory.h"
+#include "cib/program.h"
+#include "command/memory.h"
 
 #define CIBADMIN_TIMEOUT_MS 30000
 #define CONSTRAINT_EXPIRY_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */

@@ -7,10 +7,10 @@
 
 #include "base/fault.h"
 #include "base/line.h"
-#include "cli/cluster/cib_load.h"
-#include "cli/cluster/program.h"
+#include "cib/cib_load.h"
+#include "cib/program.h"
 #include "cli/cluster/writers.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 #define CRM_TOOL_TIMEOUT_MS 60000
 #define SCORE_ATTRIBUTE_NAME_MAX 300

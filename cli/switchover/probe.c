@@ -6,8 +6,8 @@
 #include <poll.h>
 
 #include "base/fault.h"
-#include "cli/cluster/program.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
 
 #define PROBE_POLL_INTERVAL_MS 250
 

@@ -16,7 +16,6 @@
 #include "cli/cluster/floatip.h"
 #include "cli/cluster/follows.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
 #include "cli/subcommands.h"
 #include "cli/switchover/api_access.h"
 #include "cli/switchover/catch_up.h"
@@ -25,6 +24,7 @@
 #include "cli/switchover/probe.h"
 #include "cli/switchover/writers.h"
 #include "cli/takeover/pending_starts.h"
+#include "command/json_members.h"
 
 #define PROGRESS_POLL_INTERVAL_MS 250
 #define MOVE_VERIFY_TIMEOUT_MS 30000

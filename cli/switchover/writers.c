@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "cli/cluster/writers.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
+#include "command/json_members.h"
 
 #define reject(fault, ...) fault_set(fault, FAULT_GENERIC, -EPERM, __VA_ARGS__)
 

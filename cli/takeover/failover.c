@@ -5,14 +5,14 @@
 #include <sys/param.h>
 
 #include "base/fault.h"
-#include "cli/cluster/cib_load.h"
+#include "cib/cib_load.h"
+#include "cib/takeover.h"
 #include "cli/cluster/follows.h"
 #include "cli/daemons.h"
 #include "cli/fencing/devices.h"
-#include "cli/json_members.h"
 #include "cli/takeover/obstacles.h"
 #include "cli/takeover/pending_starts.h"
-#include "cli/takeover/takeover.h"
+#include "command/json_members.h"
 
 /*
  * Monitoring polls this. The nodes that serve something share the simulations, but each gets at least one.

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
+#include "cib/scenario.h"
+#include "cib/schedule.h"
 #include "cli/cluster/follows.h"
-#include "cli/cluster/schedule.h"
-#include "cli/memory.h"
-#include "cli/takeover/scenario.h"
+#include "command/memory.h"
 
 /* An instance of a promotable clone needs no such care: it has no promotion score before its start. */
 static bool lacks_instance(const struct cluster_state *state, const struct cib_primitive *primitive)

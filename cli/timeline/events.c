@@ -9,8 +9,8 @@
 #include <time.h>
 
 #include "base/line.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/memory.h"
 #include "ocf/readiness_report.h"
 
 /*

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 /*
  * An event this long after a failover's previous step no longer belongs to that failover. A limit

@@ -16,8 +16,8 @@
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/cluster/program.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/program.h"
 #include "cli/timeline/failovers.h"
 
 #define LOGS_LINE_MAX 4096 /* bytes; longer lines are read in pieces */

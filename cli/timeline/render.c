@@ -8,8 +8,8 @@
 #include <libxml/tree.h>
 
 #include "base/buf.h"
-#include "cli/cluster/xml.h"
-#include "cli/json_members.h"
+#include "cib/xml.h"
+#include "command/json_members.h"
 
 #define CHART_WIDTH 800
 #define CHART_ROW_HEIGHT 22 /* all sizes are in pixels */

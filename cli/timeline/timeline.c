@@ -6,7 +6,7 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
-#include "cli/cluster/program.h"
+#include "cib/program.h"
 #include "cli/subcommands.h"
 #include "cli/timeline/failovers.h"
 #include "cli/timeline/logs.h"

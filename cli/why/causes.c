@@ -10,11 +10,11 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/text.h"
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
-#include "cli/memory.h"
-#include "cli/text.h"
 #include "cli/why/diagnosis.h"
+#include "command/json_members.h"
+#include "command/memory.h"
 
 #define FIX_SIMULATIONS_MAX 8
 

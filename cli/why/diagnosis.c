@@ -10,7 +10,7 @@
 #include "base/fault.h"
 #include "cli/cluster/saved.h"
 #include "cli/daemons.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 const char *history_node_name(const xmlNode *element)
 {

@@ -9,9 +9,9 @@
 
 #include <jansson.h>
 
+#include "cib/schedule.h"
 #include "cli/check/findings.h"
 #include "cli/cluster/links.h"
-#include "cli/cluster/schedule.h"
 #include "cli/cluster/state.h"
 
 /* One snapshot of the CIB, and what Pacemaker's tools report about it. */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/text.h"
+#include "base/text.h"
 #include "cli/why/diagnosis.h"
 #include "ocf/exit.h"
 #include "ocf/readiness_report.h"

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "cli/text.h"
-#include "ocf/readiness_report.h"
+#include "base/text.h"
 #include "cli/why/diagnosis.h"
 #include "ocf/exit.h"
+#include "ocf/readiness_report.h"
 
 static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlNode *node,
 				   struct inactive_reason *exclusion)

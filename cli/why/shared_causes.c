@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "command/memory.h"
 
 struct cause {
 	const struct finding *first;

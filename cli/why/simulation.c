@@ -6,10 +6,10 @@
 
 #include "base/deadline.h"
 #include "base/hash.h"
-#include "cli/cluster/cib.h"
-#include "cli/memory.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/cib.h"
 #include "cli/why/diagnosis.h"
+#include "command/memory.h"
 #include "ocf/call.h"
 
 /*

@@ -7,7 +7,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/cluster/cib_load.h"
+#include "cib/cib_load.h"
 #include "cli/cluster/follows.h"
 #include "cli/cluster/saved.h"
 #include "cli/cluster/votes.h"
@@ -15,10 +15,10 @@
 #include "cli/daemons.h"
 #include "cli/fencing/devices.h"
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
 #include "cli/subcommands.h"
 #include "cli/why/diagnosis.h"
 #include "cli/why/shared_causes.h"
+#include "command/json_members.h"
 #include "ocf/readiness_report.h"
 
 /* Each verification runs the scheduler, and an entire cluster may be stopped. */

@@ -2,8 +2,8 @@
 /* `quorate why`: the reason why a resource is not running, or not promoted. */
 #pragma once
 
+#include "cib/cib.h"
 #include "cli/check/findings.h"
-#include "cli/cluster/cib.h"
 
 struct daemon_statuses;
 struct deadline;

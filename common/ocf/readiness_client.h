@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * An agent's requests to quorate-readyd, the readiness daemon of its node (cli/readyd/).
+ * An agent's requests to quorate-readyd, the readiness daemon of its node (readyd/).
  *
  * A request is "VERB RESOURCE [ARGUMENT]" on the daemon's control socket (daemon/control.h). Monitors and failed
  * actions start the daemon if it is missing, and replace it if it hangs. That needs a local pacemaker-attrd, so there

@@ -2,7 +2,7 @@
 /*
  * How well a node could serve a resource, and its text in the node attribute RESOURCE-unready:
  * "LEVEL: reason" or "LEVEL (N problems): reason". A ready node has no such attribute. These functions
- * perform no I/O; quorate-readyd (cli/readyd/) acts on the result.
+ * perform no I/O; quorate-readyd (readyd/) acts on the result.
  */
 #pragma once
 

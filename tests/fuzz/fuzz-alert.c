@@ -9,7 +9,7 @@
 #include "cli/alert/message.h"
 #include "cli/alert/sightings.h"
 #include "cli/alert/table_text.h"
-#include "cli/memory.h"
+#include "command/memory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/fault.h"
-#include "cli/cluster/cib_load.h"
+#include "cib/cib_load.h"
 #include "cli/cluster/votes.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -16,7 +16,7 @@
 #include "base/inet.h"
 #include "base/line.h"
 #include "base/num.h"
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

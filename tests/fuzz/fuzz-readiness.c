@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/readyd/report.h"
+#include "readyd/report.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

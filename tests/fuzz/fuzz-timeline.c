@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "cli/cluster/xml.h"
+#include "cib/xml.h"
 #include "cli/timeline/failovers.h"
 #include "cli/timeline/render.h"
 

@@ -35,4 +35,4 @@ Checks: >
   -bugprone-narrowing-conversions,
   -bugprone-implicit-widening-of-multiplication-result
 WarningsAsErrors: '*'
-HeaderFilterRegex: '(common|agents|cli|fence|ocf-metadata|tests)/'
+HeaderFilterRegex: '(common|agents|cli|readyd|fence|ocf-metadata|tests)/'

@@ -12,7 +12,7 @@ findings=0
 
 # The build flags that affect the meaning of the code. The packages come from the manifests.
 c_flags() {
-	local manifests=(agents/*/*.mk cli/*.mk fence/*/*.mk) packages
+	local manifests=(agents/*/*.mk cli/*.mk readyd/*.mk fence/*/*.mk) packages
 	packages=$(sed -n 's/^[^ ]*_PKGS := *//p' "${manifests[@]}" 2>/dev/null | tr ' ' '\n' | sort -u)
 	echo -std=gnu11 -D_GNU_SOURCE '-DLIBEXECDIR=""' -I. -Icommon -Iagents -Ifence
 	# shellcheck disable=SC2086
@@ -22,7 +22,7 @@ c_flags() {
 # Lists the C files under the given directories (by default, all source directories) that match
 # PATTERN.
 c_files() {
-	local pattern=$1 folders=(common agents cli fence ocf-metadata tests) folder
+	local pattern=$1 folders=(common agents cli readyd fence ocf-metadata tests) folder
 	shift
 	[[ $# == 0 ]] || folders=("$@")
 	for folder in "${folders[@]}"; do

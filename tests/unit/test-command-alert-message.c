@@ -13,7 +13,7 @@
 #include "cli/alert/message.h"
 #include "cli/alert/sightings.h"
 #include "cli/cluster/backup.h"
-#include "cli/json_members.h"
+#include "command/json_members.h"
 #include "planted.h"
 
 /* Appends "KIND:SUBJECT@NODE " for each problem of the healthy cluster with that change. */

@@ -14,14 +14,14 @@
 
 #include "base/deadline.h"
 #include "cli/daemons.h"
-#include "cli/json_members.h"
+#include "cli/fencing/devices.h"
 #include "cli/metrics/samples.h"
 #include "cli/status/nagios.h"
-#include "cli/fencing/devices.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "cli/takeover/failover.h"
 #include "cli/takeover/pending_starts.h"
+#include "command/json_members.h"
 #include "planted.h"
 #include "rsync/state/copy_state.h"
 

@@ -17,12 +17,12 @@
 #include <cmocka.h>
 
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
 #include "cli/metrics/samples.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
 #include "cli/timeline/render.h"
 #include "cli/why/diagnosis.h"
+#include "command/json_members.h"
 #include "planted.h"
 #include "text/json.h"
 

@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "base/fault.h"
-#include "cli/cluster/cib.h"
+#include "cib/cib.h"
 #include "command/dispatch.h"
 
 #define ROUNDS 2000

@@ -15,10 +15,10 @@
 
 #include "base/fault.h"
 #include "cli/fencing/fencing.h"
-#include "cli/json_members.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
+#include "command/json_members.h"
 #include "planted.h"
 #include "text/json.h"
 

@@ -22,7 +22,7 @@
 
 #include "base/fault.h"
 #include "base/file.h"
-#include "cli/cluster/xml.h"
+#include "cib/xml.h"
 #include "cli/timeline/failovers.h"
 #include "cli/timeline/logs.h"
 #include "cli/timeline/render.h"

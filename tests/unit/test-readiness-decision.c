@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cli/readyd/decision.h"
+#include "readyd/decision.h"
 
 #define START_MS 1000000
 #define LONG_MS 3600000

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "base/buf.h"
-#include "cli/readyd/comparison.h"
+#include "readyd/comparison.h"
 
 #define TICK_MS 10
 #define QUESTION_INTERVAL_MS 600

@@ -13,10 +13,10 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
-#include "cli/cluster/cib.h"
-#include "cli/readyd/survey.h"
-#include "cli/text.h"
+#include "base/text.h"
+#include "cib/cib.h"
 #include "planted.h"
+#include "readyd/survey.h"
 
 #define TIME_MS 600000
 

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The state of quorate-readyd. An event only updates a fact and calls watch_schedule_update(). The update then derives
+ * everything from the facts:
+ *
+ *	evidence.c	this node's report, from the agents' checks and the probes; answers to other nodes' questions
+ *	situation.c	the input of the decision, from all nodes' reports and Pacemaker's survey
+ *	steps.c		the decision's step, and the node attributes
+ *	requests.c	answers to the agents
+ */
+#pragma once
+
+#include "base/log.h"
+#include "readyd/agent_check.h"
+#include "readyd/commands.h"
+#include "readyd/exchange.h"
+#include "readyd/network.h"
+#include "readyd/surveyor.h"
+
+struct watched_resource {
+	struct watch *watch;
+	const struct survey_resource *facts; /* in the current survey */
+	struct agent_check check;	     /* without facts->agent it never runs */
+	struct watched_link *links[READINESS_LINKS_MAX];
+	struct resource_report report;
+	struct readiness readiness; /* including faulty paths */
+	bool is_assessed;	    /* the first check and the first probes have a result */
+	bool is_reported;	    /* that has been so once, and the report is sent */
+	bool had_problem;	    /* since the last decision, however briefly */
+	long long asked_ms;	    /* when this node last set report.question */
+	long long released_ms;	    /* when this node last stopped holding the address */
+	long long action_failed_ms;
+
+	/* The latest question of another node, while it is unanswered. */
+	struct resource_report other_question;
+	long long other_asked_ms;
+
+	struct history history;
+	bool needs_placement, fails_monitor;
+	bool is_starting;     /* and its admission is being decided */
+	long long changed_ms; /* by a command or an action; earlier surveys are outdated */
+	long long gave_way_ms;
+	long long suspect_since_ms;	    /* while it serves with a problem or a doubt */
+	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready */
+	long long published_ms;
+	bool has_marker, has_shared_witnesses;
+};
+
+/* A node whose daemon is silent is probed again, which restarts the daemon. */
+struct revival {
+	char node[REPORT_NAME_MAX];
+	long long silent_since_ms, attempted_ms;
+	unsigned int attempt_count;
+};
+
+struct watch {
+	struct loop *loop;
+	struct log log;
+	const char *node;
+	struct network *network;   /* NULL without root's privileges */
+	struct exchange *exchange; /* likewise */
+	struct surveyor *surveyor;
+	struct command_queue commands;
+	struct loop_timer update_timer;
+
+	struct survey survey;
+	long long survey_ms; /* when it started; 0 before the first one */
+	struct watched_resource **resources;
+	size_t resource_count;
+	long long change_count;
+	long long changed_ms; /* of any resource on any node */
+	struct revival *revivals;
+	size_t revival_count;
+	struct pending_request *requests;
+	size_t request_count;
+};
+
+#define WATCH_EACH_RESOURCE(resource, watch)                                                       \
+	for (struct watched_resource **next_ = (watch)->resources, *(resource);                    \
+	     next_ && next_ < (watch)->resources + (watch)->resource_count &&                      \
+	     ((resource) = *next_);                                                                \
+	     next_++)
+
+/* Runs the update after that delay at the latest. */
+void watch_schedule_update(struct watch *watch, long long delay_ms);
+
+/* Returns NULL if the resource is not watched. */
+struct watched_resource *watch_find(const struct watch *watch, const char *id);
+
+const struct instance_facts *local_facts(const struct watched_resource *resource);
+
+/* Returns another node's current report of the resource, or NULL. `node` indexes the survey's nodes. */
+const struct resource_report *current_report_of(const struct watched_resource *resource,
+						size_t node);
+
+/* Returns whether another node is online, but its daemon does not report. */
+bool watch_misses_daemon(const struct watch *watch);
+
+/* Notes that something has changed the resource in Pacemaker, and has that surveyed. */
+void watch_notice_change(struct watched_resource *resource);
