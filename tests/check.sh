@@ -11,6 +11,8 @@
 #	check_silent "name" CMD...   the same, and CMD prints nothing on stderr either
 #	check_no_match "name" ARG... ok when grep ARG... can read its files and finds nothing
 #	check_no_line "name" RE CMD... ok when CMD exits 0 and no line of its stdout matches the extended regular expression
+#	count_lines RE CMD...        prints how many lines of CMD's stdout match; if CMD fails, prints that instead of a number
+#	exits_with N CMD...          succeeds when CMD exits N
 #	allow_status N CMD...        succeeds when CMD exits 0 or N, such as the 1 of a grep or pgrep that finds nothing
 #	eventually SECONDS CMD...    CMD succeeds within SECONDS; its last output is shown when it does not
 #	skip "name" "why"            cannot be tested here; tests/run then fails
@@ -115,6 +117,17 @@ check_matching_lines() {
 
 check_no_line() {
 	check_empty "$1" check_matching_lines "${@:2}"
+}
+
+count_lines() {
+	local check_count
+	check_count=$(set -o pipefail && "${@:2}" | allow_status 1 grep -acE -e "$1") || check_count="(exit status $? of: ${*:2})"
+	echo "$check_count"
+}
+
+exits_with() {
+	"${@:2}"
+	[[ $? == "$1" ]]
 }
 
 check_try() {

@@ -115,7 +115,7 @@ check_intact()
 		check_empty "$node has taken no full copy" on "$node" find /var/lib -maxdepth 1 -name 'mysql.before-*'
 	done
 	check_is "no node has rebooted" "$(for_nodes cat /proc/sys/kernel/random/boot_id)" "$boot_ids"
-	check_is "no node was fenced" "$(on n1 stonith_admin --history '*' --output-as xml | grep -c '<fence_event')" 0
-	check_is "no temporary constraint is left" "$(on n1 cibadmin --query --scope constraints | grep -c quorate-)" 0
+	check_no_line "no node was fenced" '<fence_event' on n1 stonith_admin --history '*' --output-as xml
+	check_no_line "no temporary constraint is left" quorate- on n1 cibadmin --query --scope constraints
 	check "the cluster is healthy at the end" eventually 60 on n1 quorate status
 }
