@@ -28,10 +28,11 @@ BuildRequires:  pkgconfig(libquorum) >= 3.1
 BuildRequires:  pkgconfig(libssl)
 BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(zlib)
+# Expat is loaded at run time, so rpm does not detect it.
+Requires:       libexpat.so.1()(64bit)
 # Libraries that are loaded at run time, only if the configuration needs them.
 Recommends:     libcrypto.so.3()(64bit)
 Recommends:     libcurl.so.4()(64bit)
-Recommends:     libexpat.so.1()(64bit)
 Recommends:     libmariadb.so.3()(64bit)
 Recommends:     libpcre2-8.so.0()(64bit)
 Recommends:     libssl.so.3()(64bit)
@@ -59,9 +60,9 @@ shows the status of a cluster, finds configuration errors and suggests fixes.
 
 %package fence-agents
 Summary:        Fence agents for clouds and Redfish
+Requires:       libexpat.so.1()(64bit)
 Recommends:     libcrypto.so.3()(64bit)
 Recommends:     libcurl.so.4()(64bit)
-Recommends:     libexpat.so.1()(64bit)
 Recommends:     ca-certificates
 Recommends:     pacemaker
 

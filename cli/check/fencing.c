@@ -208,23 +208,33 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 	}
 }
 
-/* Reads the devices' nodes and plugs as the fence agents do. */
-static void read_fence_host_maps(const struct cib *cib, struct fence_map *map)
+/* Reads the devices' nodes and plugs as the fence agents do. After an error, the map is empty. */
+static int read_fence_host_maps(const struct cib *cib, struct fence_map *map, struct fault *fault)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
+	int r;
 
 	if (!cib_any_fence_device(cib))
-		return;
+		return 0;
 	xml_print(cib->configuration, NULL, NULL, &xml);
-	if (fence_map_parse_cib(map, buf_text_or_exit(&xml)))
+	r = fence_map_parse_cib(map, buf_text_or_exit(&xml), fault);
+	if (r == -ENOMEM)
 		memory_exhausted();
+	return r;
 }
 
+/* Also reports an unreadable map on behalf of the other rules that need it. */
 static void rule_fence_host_map_invalid(const struct check_input *input, struct findings *findings)
 {
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	struct fault fault = FAULT_INIT;
 
-	read_fence_host_maps(&input->cib, &map);
+	if (read_fence_host_maps(&input->cib, &map, &fault)) {
+		findings_add(findings,
+			     "cannot verify which machines the fence devices power off: %s",
+			     fault.reason);
+		findings_add_fix(findings, "quorate check   # after installing Expat");
+	}
 	for (size_t i = 0; i < map.device_count; i++) {
 		const struct fence_device *device = &map.devices[i];
 
@@ -290,7 +300,7 @@ static void rule_fence_device_unusable(const struct check_input *input, struct f
 
 	if (!*input->local_node || !state_fencing_enabled(&input->cluster_state))
 		return;
-	read_fence_host_maps(&input->cib, &map);
+	(void)read_fence_host_maps(&input->cib, &map, NULL);
 	for (size_t i = 0; i < map.mapping_count && !deadline_passed(&limit); i++) {
 		if (local_node_would_use(input, &map.mappings[i]))
 			probe_and_report(input->local_node, &map.mappings[i], &limit, findings);
@@ -331,7 +341,7 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	const char *reported = "";
 
-	read_fence_host_maps(&input->cib, &map);
+	(void)read_fence_host_maps(&input->cib, &map, NULL);
 	for (size_t i = 0; i < map.mapping_count; i++) {
 		const struct plug_mapping *mapping = &map.mappings[i];
 		const struct fence_device *device = mapping->device;

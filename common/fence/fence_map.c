@@ -18,6 +18,7 @@
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
+#include "text/xml_reader.h"
 
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define DELAY_MAX_MS 86400000
@@ -369,73 +370,6 @@ static bool bans_let_device_fence_node(const struct fence_map *map,
 	return users || !others;
 }
 
-/* Appends the character of the entity at `at`, or else that byte. Returns the length consumed. */
-static size_t xml_decode_entity(const char *at, struct buf *value)
-{
-	static const char *const entities[][2] = {
-		{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"},
-	};
-	char *end = NULL;
-	const long code = !strncmp(at, "&#", 2) ?
-				  strtol(at + 2 + (at[2] == 'x'), &end, at[2] == 'x' ? 16 : 10) :
-				  0;
-
-	if (code > 0 && code < 128 && *end == ';') {
-		buf_addf(value, "%c", (int)code);
-		return (size_t)(end + 1 - at);
-	}
-	for (size_t i = 0; *at == '&' && i < ARRAY_SIZE(entities); i++)
-		if (!strncmp(at, entities[i][0], strlen(entities[i][0]))) {
-			buf_adds(value, entities[i][1]);
-			return strlen(entities[i][0]);
-		}
-	buf_add(value, at, 1);
-	return 1;
-}
-
-/* Appends an attribute of the element that starts at `tag`, or "" if it is unset, and a NUL. */
-static void read_xml_attribute(const char *tag, const char *name, struct buf *value)
-{
-	char prefix[32];
-	const size_t length = (size_t)snprintf(prefix, sizeof(prefix), " %s=\"", name);
-	const char *at = memmem(tag, 1 + strcspn(tag + 1, "<"), prefix, length);
-
-	for (at = at ? at + length : ""; *at && *at != '"';)
-		at += xml_decode_entity(at, value);
-	buf_add(value, "", 1);
-}
-
-static bool xml_attribute_equals(const char *tag, const char *name, const char *wanted)
-{
-	AUTO_BUF struct buf value = BUF_INIT;
-
-	read_xml_attribute(tag, name, &value);
-	return !strcasecmp(value.data, wanted);
-}
-
-/* Pacemaker ignores a value that is not a boolean. */
-static bool nvpair_is_false(const char *nvpair)
-{
-	AUTO_BUF struct buf value = BUF_INIT;
-
-	read_xml_attribute(nvpair, "value", &value);
-	return word_list_matches("false off no n 0", " ", value.data, strncasecmp);
-}
-
-/* A node does not use a device for which it has any negative score. */
-static bool location_has_negative_score(const char *location)
-{
-	AUTO_BUF struct buf score = BUF_INIT;
-
-	read_xml_attribute(location, "score", &score);
-	return *score.data == '-' && score.data[1 + strspn(score.data + 1, "0")];
-}
-
-static bool xml_is_element(const char *tag, const char *name)
-{
-	return !strncmp(tag + 1, name, strlen(name)) && strchr(" />", tag[1 + strlen(name)]);
-}
-
 static void map_release_device(struct fence_device *device)
 {
 	explicit_bzero(device->params.data, device->params.length);
@@ -444,93 +378,149 @@ static void map_release_device(struct fence_device *device)
 	buf_release(&device->type);
 }
 
-/* Reads the primitive that starts at `at`. Returns false if it is disabled. */
-static bool map_read_device(const char *at, struct fence_device *device)
-{
-	bool in_params = false, in_operation = false, enabled = true;
+/* The position of the parser in the CIB. */
+struct cib_reader {
+	struct fence_map *map;
+	struct cib_fencing_settings *settings;
+	struct fence_device *device; /* the last of the map, until its primitive ends; else NULL */
+	size_t device_depth;
+	enum {
+		IN_OTHER_CHILD,
+		IN_PARAMS,
+		IN_META_ATTRIBUTES
+	} device_child;
+	bool device_is_disabled;
+};
 
-	read_xml_attribute(at, "id", &device->id);
-	read_xml_attribute(at, "type", &device->type);
+static bool is_element(const struct xml_tag *tag, const char *name)
+{
+	return !strcmp(tag->name, name);
+}
+
+static bool attribute_is(const struct xml_tag *tag, const char *name, const char *wanted)
+{
+	return !strcasecmp(xml_tag_attribute(tag, name), wanted);
+}
+
+/* Appends the attribute's value and a NUL. */
+static void pack_attribute(const struct xml_tag *tag, const char *name, struct buf *list)
+{
+	buf_addf(list, "%s%c", xml_tag_attribute(tag, name), '\0');
+}
+
+static void begin_device(struct cib_reader *reader, const struct xml_tag *primitive)
+{
+	struct fence_device *device = map_add_device(reader->map);
+
+	if (!device)
+		return;
+	pack_attribute(primitive, "id", &device->id);
+	pack_attribute(primitive, "type", &device->type);
 	device->plug_namespace_hash = hash_text(device->type.data);
-	while ((at = strchr(at + 1, '<')) && !xml_is_element(at, "/primitive") &&
-	       !xml_is_element(at, "primitive")) {
-		AUTO_BUF struct buf pair = BUF_INIT;
+	reader->device = device;
+	reader->device_depth = primitive->depth;
+	reader->device_is_disabled = false;
+}
 
-		if (xml_is_element(at, "op") || xml_is_element(at, "/operations"))
-			in_operation = at[1] != '/';
-		else if (xml_is_element(at, "instance_attributes"))
-			in_params = true;
-		else if (xml_is_element(at, "meta_attributes") || xml_is_element(at, "utilization"))
-			in_params = false;
-		if (in_operation || !xml_is_element(at, "nvpair"))
-			continue;
-		read_xml_attribute(at, "name", &pair);
-		read_xml_attribute(at, "value", &pair);
-		if (in_params && !buf_error(&pair))
-			device_add_param(device, pair.data, skip_packed_strings(pair.data, 1));
-		else if (!strcmp(pair.data, "target-role"))
-			enabled = !xml_attribute_equals(at, "value", "Stopped");
-		explicit_bzero(pair.data, pair.length);
+/* An operation's attribute sets are nested more deeply than the device's own, and are skipped. */
+static void read_device_element(struct cib_reader *reader, const struct xml_tag *tag)
+{
+	const size_t level = tag->depth - reader->device_depth;
+	const char *name = xml_tag_attribute(tag, "name");
+
+	if (level == 1)
+		reader->device_child = is_element(tag, "instance_attributes") ? IN_PARAMS :
+				       is_element(tag, "meta_attributes")     ? IN_META_ATTRIBUTES :
+										IN_OTHER_CHILD;
+	if (level != 2 || !is_element(tag, "nvpair"))
+		return;
+	if (reader->device_child == IN_PARAMS)
+		device_add_param(reader->device, name, xml_tag_attribute(tag, "value"));
+	else if (reader->device_child == IN_META_ATTRIBUTES && !strcmp(name, "target-role"))
+		reader->device_is_disabled = attribute_is(tag, "value", "Stopped");
+}
+
+static int on_element_end(void *data, const char *name)
+{
+	struct cib_reader *reader = data;
+
+	if (!reader->device || strcmp(name, "primitive") != 0)
+		return 0;
+	if (reader->device_is_disabled) {
+		map_release_device(reader->device);
+		reader->map->device_count--;
 	}
-	return enabled;
+	reader->device = NULL;
+	return 0;
 }
 
-static void add_cluster_node(struct fence_map *map, const char *tag, const char *attribute)
+static void add_cluster_node(struct fence_map *map, const char *name)
 {
-	AUTO_BUF struct buf name = BUF_INIT;
-
-	read_xml_attribute(tag, attribute, &name);
-	if (*name.data && !is_known_node(map, name.data))
-		buf_add(&map->nodes, name.data, name.length);
+	if (*name && !is_known_node(map, name))
+		buf_add(&map->nodes, name, strlen(name) + 1);
 }
 
-static void map_read_element(struct fence_map *map, struct cib_fencing_settings *cib,
-			     const char *tag)
+/* A node does not use a device for which it has any negative score. */
+static void read_location(struct cib_fencing_settings *cib, const struct xml_tag *location)
 {
-	const bool primitive = xml_is_element(tag, "primitive");
-	const bool location = xml_is_element(tag, "rsc_location");
-	const bool nvpair = xml_is_element(tag, "nvpair");
+	const char *score = xml_tag_attribute(location, "score");
 
-	if (primitive && xml_attribute_equals(tag, "class", "stonith")) {
-		struct fence_device *device = map_add_device(map);
+	if (attribute_is(location, "node", "") || attribute_is(location, "rsc", "")) {
+		pack_attribute(location, "rsc", &cib->unevaluated_locations);
+		pack_attribute(location, "rsc-pattern", &cib->unevaluated_locations);
+	} else if (*score == '-' && score[1 + strspn(score + 1, "0")]) {
+		pack_attribute(location, "rsc", &cib->bans);
+		pack_attribute(location, "node", &cib->bans);
+	}
+}
 
-		if (device && !map_read_device(tag, device))
-			map_release_device(&map->devices[--map->device_count]);
-	} else if (primitive && xml_attribute_equals(tag, "type", "remote")) {
-		add_cluster_node(map, tag, "id");
-		read_xml_attribute(tag, "id", &map->remote_nodes);
-	} else if (xml_is_element(tag, "node") && !xml_attribute_equals(tag, "type", "remote")) {
+static void read_cluster_option(struct cib_reader *reader, const struct xml_tag *nvpair)
+{
+	const char *value = xml_tag_attribute(nvpair, "value");
+
+	/* Pacemaker ignores a value of symmetric-cluster that is not a boolean. */
+	if (attribute_is(nvpair, "name", "symmetric-cluster"))
+		reader->settings->is_opt_in_cluster =
+			word_list_matches("false off no n 0", " ", value, strncasecmp);
+	else if (attribute_is(nvpair, "name", "stonith-action") ||
+		 attribute_is(nvpair, "name", "fencing-action"))
+		reader->map->fences_by_power_off = !attribute_is(nvpair, "value", "reboot");
+	else if (attribute_is(nvpair, "name", "priority-fencing-delay"))
+		reader->map->priority_delay_ms = longest_duration_ms(value);
+	else if (attribute_is(nvpair, "name", "dc-version"))
+		reader->settings->host_map_escapes_unsupported =
+			strverscmp(value, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;
+}
+
+static int on_element_start(void *data, const struct xml_tag *tag)
+{
+	struct cib_reader *reader = data;
+	struct fence_map *map = reader->map;
+	struct cib_fencing_settings *cib = reader->settings;
+
+	if (reader->device) {
+		read_device_element(reader, tag);
+	} else if (is_element(tag, "primitive") && attribute_is(tag, "class", "stonith")) {
+		begin_device(reader, tag);
+	} else if (is_element(tag, "primitive") && attribute_is(tag, "type", "remote")) {
+		add_cluster_node(map, xml_tag_attribute(tag, "id"));
+		pack_attribute(tag, "id", &map->remote_nodes);
+	} else if (is_element(tag, "node") && !attribute_is(tag, "type", "remote")) {
 		/* A remote node counts by its resource. A guest node needs no device. */
-		add_cluster_node(map, tag, "uname");
-	} else if (xml_is_element(tag, "fencing-level")) {
-		read_xml_attribute(tag, "target", &cib->levels);
-		read_xml_attribute(tag, "target-pattern", &cib->levels);
-		read_xml_attribute(tag, "devices", &cib->levels);
-	} else if (xml_is_element(tag, "resource_ref") ||
-		   (location && (xml_attribute_equals(tag, "node", "") ||
-				 xml_attribute_equals(tag, "rsc", "")))) {
-		read_xml_attribute(tag, location ? "rsc" : "id", &cib->unevaluated_locations);
-		read_xml_attribute(tag, "rsc-pattern", &cib->unevaluated_locations);
-	} else if (location && location_has_negative_score(tag)) {
-		read_xml_attribute(tag, "rsc", &cib->bans);
-		read_xml_attribute(tag, "node", &cib->bans);
-	} else if (nvpair && xml_attribute_equals(tag, "name", "symmetric-cluster")) {
-		cib->is_opt_in_cluster = nvpair_is_false(tag);
-	} else if (nvpair && (xml_attribute_equals(tag, "name", "stonith-action") ||
-			      xml_attribute_equals(tag, "name", "fencing-action"))) {
-		map->fences_by_power_off = !xml_attribute_equals(tag, "value", "reboot");
-	} else if (nvpair && xml_attribute_equals(tag, "name", "priority-fencing-delay")) {
-		AUTO_BUF struct buf delay = BUF_INIT;
-
-		read_xml_attribute(tag, "value", &delay);
-		map->priority_delay_ms = longest_duration_ms(delay.data);
-	} else if (nvpair && xml_attribute_equals(tag, "name", "dc-version")) {
-		AUTO_BUF struct buf version = BUF_INIT;
-
-		read_xml_attribute(tag, "value", &version);
-		cib->host_map_escapes_unsupported =
-			strverscmp(version.data, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;
+		add_cluster_node(map, xml_tag_attribute(tag, "uname"));
+	} else if (is_element(tag, "fencing-level")) {
+		pack_attribute(tag, "target", &cib->levels);
+		pack_attribute(tag, "target-pattern", &cib->levels);
+		pack_attribute(tag, "devices", &cib->levels);
+	} else if (is_element(tag, "resource_ref")) {
+		pack_attribute(tag, "id", &cib->unevaluated_locations);
+		pack_attribute(tag, "rsc-pattern", &cib->unevaluated_locations);
+	} else if (is_element(tag, "rsc_location")) {
+		read_location(cib, tag);
+	} else if (is_element(tag, "nvpair")) {
+		read_cluster_option(reader, tag);
 	}
+	return 0;
 }
 
 static int fence_map_allocate(struct fence_map *map)
@@ -541,14 +531,17 @@ static int fence_map_allocate(struct fence_map *map)
 	return map->devices && map->mappings ? 0 : -ENOMEM;
 }
 
-int fence_map_parse_cib(struct fence_map *map, const char *xml)
+int fence_map_parse_cib(struct fence_map *map, const char *xml, struct fault *fault)
 {
+	static const struct xml_callbacks callbacks = {.start = on_element_start,
+						       .end = on_element_end};
 	struct cib_fencing_settings cib = {
 		.levels = BUF_INIT, .bans = BUF_INIT, .unevaluated_locations = BUF_INIT};
+	struct cib_reader reader = {.map = map, .settings = &cib};
 	int r = fence_map_allocate(map);
 
-	for (; !r && (xml = strchr(xml, '<')); xml++)
-		map_read_element(map, &cib, xml);
+	if (!r)
+		r = xml_read(xml, strlen(xml), &callbacks, &reader, fault);
 	if (buf_error(&map->nodes) || buf_error(&map->remote_nodes) || buf_error(&cib.levels) ||
 	    buf_error(&cib.bans) || buf_error(&cib.unevaluated_locations))
 		r = -ENOMEM;
@@ -566,7 +559,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml)
 	buf_release(&cib.unevaluated_locations);
 	if (r)
 		fence_map_release(map);
-	return r;
+	return r == -ENOMEM ? fault_no_memory(fault) : r;
 }
 
 /* "lrm://", the placeholder for a cibsecret value, matches any value. */
@@ -639,20 +632,22 @@ const char *fence_map_name_for_rival(const struct fence_map *map, const char *ta
 	return other ?: local;
 }
 
-static int map_read_cib(struct fence_map *map, struct fence *fence, const struct fence_input *input)
+static int map_read_cib(struct fence_map *map, struct fence *fence, const struct fence_input *input,
+			struct fault *fault)
 {
 	const struct deadline deadline = deadline_capped(&fence->deadline, CIB_QUERY_TIMEOUT_MS);
 	AUTO_BUF struct buf xml = BUF_INIT;
 	char xpath[sizeof(FENCING_CONFIG_XPATH) + 64];
 	const char *const argv[] = {CIBADMIN_PATH, "--query", "--xpath", xpath, NULL};
+	const struct spawn_options options = {.argv = argv, .stdin_fd = -1};
 	int status = 0, r;
 
 	(void)snprintf(xpath, sizeof(xpath), FENCING_CONFIG_XPATH, fence->agent->name);
-	r = spawn_run(argv, &deadline, &xml, &status);
-	if (!r && status && spawn_exit_code(status) != CRM_EX_NOSUCH)
-		r = -EIO;
-	if (!r)
-		r = fence_map_parse_cib(map, xml.data);
+	r = spawn_read_document(options, &deadline, &xml, &status);
+	if (!r && !status)
+		r = fence_map_parse_cib(map, xml.data, fault);
+	else if (r || spawn_exit_code(status) != CRM_EX_NOSUCH)
+		r = spawn_check_exit_status("cibadmin", r, status, &BUF_INIT, fault);
 	fence_map_mark_own_devices(map, input);
 	explicit_bzero(xml.data, xml.length);
 	return r;
@@ -661,18 +656,20 @@ static int map_read_cib(struct fence_map *map, struct fence *fence, const struct
 void fence_map_load(struct fence_map *map, struct fence *fence, const struct fence_input *input,
 		    bool use_cib)
 {
+	struct fault fault = FAULT_INIT;
 	int r = 0;
 
 	if (fence_input_get("pcmk_host_map", input) || fence_input_get("pcmk_host_list", input))
-		r = map_read_input(map, input);
+		r = map_read_input(map, input) ? fault_no_memory(&fault) : 0;
 	else if (use_cib)
-		r = map_read_cib(map, fence, input);
+		r = map_read_cib(map, fence, input, &fault);
 	if (!r)
 		return;
 	fence_map_release(map);
 	log_line_no_stderr(
 		&fence->log, LOG_WARNING,
-		"cannot query the CIB with cibadmin: the nodes in pcmk_host_map and pcmk_host_list were not verified");
+		"cannot query the CIB with cibadmin: the nodes in pcmk_host_map and pcmk_host_list were not verified: %s",
+		fault.reason);
 }
 
 bool fence_device_reboots(const struct fence_map *map, const struct fence_device *device)

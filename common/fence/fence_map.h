@@ -57,15 +57,19 @@ struct fence_map {
 
 #define FENCE_MAP_INIT ((struct fence_map){.nodes = BUF_INIT, .remote_nodes = BUF_INIT})
 
-/* Reads a CIB, or the elements that cibadmin has selected from it. Returns 0 or -ENOMEM. No I/O. */
-int fence_map_parse_cib(struct fence_map *map, const char *xml);
+/*
+ * Reads a CIB, or the document in which cibadmin returns selected elements. Returns 0, or an error of
+ * xml_read() with the fault set and the map empty.
+ */
+int fence_map_parse_cib(struct fence_map *map, const char *xml, struct fault *fault);
 
 /* Marks the devices whose parameters equal the agent's input as its own. */
 void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input);
 
 /*
  * Takes the agent's own device from its input, if that contains pcmk_host_map or pcmk_host_list.
- * Otherwise, if `use_cib` is set, queries the CIB. A failure is logged, and leaves the map empty.
+ * Otherwise, if `use_cib` is set, queries the CIB. A failure is logged, and leaves the map empty:
+ * fencing then proceeds with the plug that Pacemaker has passed.
  */
 void fence_map_load(struct fence_map *map, struct fence *fence, const struct fence_input *input,
 		    bool use_cib);

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/param.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -15,6 +16,7 @@
 
 #include "base/attr.h"
 #include "base/fault.h"
+#include "base/file.h"
 #include "host/launch.h"
 
 #define SPAWN_READ_CHUNK 4096
@@ -173,6 +175,21 @@ int spawn_run(const char *const argv[], const struct deadline *deadline, struct 
 	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
 
 	return spawn_run_with_options(&options, deadline, output, ret_status);
+}
+
+int spawn_read_document(struct spawn_options options, const struct deadline *deadline,
+			struct buf *document, int *ret_status)
+{
+	AUTO_CLOSE int file = memfd_create("document", MFD_CLOEXEC);
+	int r;
+
+	if (file < 0)
+		return -errno;
+	options.stdout_fd = file;
+	r = spawn_run_with_options(&options, deadline, NULL, ret_status);
+	if (r)
+		return r;
+	return lseek(file, 0, SEEK_SET) ? -errno : file_read_fd(file, SPAWN_DOCUMENT_MAX, document);
 }
 
 int spawn_exit_code(int status)

@@ -20,6 +20,7 @@ struct fault;
 
 #define SPAWN_TERM_GRACE_MS 500
 #define SPAWN_OUTPUT_MAX (512U * 1024) /* bytes of output to keep; the rest is discarded */
+#define SPAWN_DOCUMENT_MAX (64U * 1024 * 1024)
 
 /*
  * Runs argv[0], an absolute path, and waits for it. Its stdout and stderr are appended to output,
@@ -50,6 +51,13 @@ struct spawn_options {
 
 int spawn_run_with_options(const struct spawn_options *options, const struct deadline *deadline,
 			   struct buf *output, int *ret_status);
+
+/*
+ * For output that is parsed as one document: appends only stdout, and never a part of it. Returns -EFBIG if it
+ * exceeds SPAWN_DOCUMENT_MAX. options.stdout_fd is ignored.
+ */
+int spawn_read_document(struct spawn_options options, const struct deadline *deadline,
+			struct buf *document, int *ret_status);
 
 /* spawn_run() in two steps, to run programs concurrently. */
 struct spawned_process {

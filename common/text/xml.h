@@ -4,8 +4,7 @@
  *
  * An element with children becomes an object, and any other element becomes its text. Children with
  * the same name become an array, as do all children named item or member (the lists in AWS Query
- * responses). Attributes, comments and namespaces are dropped, and a DOCTYPE is rejected. The
- * parser is Expat, loaded on first use (base/library.h).
+ * responses). Attributes, comments and namespaces are dropped. The parser is text/xml_reader.h.
  */
 #pragma once
 

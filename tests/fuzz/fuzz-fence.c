@@ -129,7 +129,7 @@ static void fuzz_map(const char *text, bool is_xml)
 	const size_t length = strlen(text);
 	struct fence fence = {.agent = NULL};
 
-	if (is_xml && !fence_map_parse_cib(&map, text))
+	if (is_xml && !fence_map_parse_cib(&map, text, NULL))
 		fence_map_mark_own_devices(&map, &input);
 	if (!is_xml && !fence_input_add(&input, "pcmk_host_map", text, length) &&
 	    !fence_input_add(&input, "pcmk_host_list", text, length / 2))

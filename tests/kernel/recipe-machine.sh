@@ -57,6 +57,7 @@ recipe_machine() {
 		unshare --mount "$0" cib || exit
 	fi
 	scene_needs
+	scene_loads libexpat.so.1
 	kernel_needs tests/lab tests/kernel/{fence_machine,recipe-machine.sh} "$recipe" "$cib" \
 		/usr/lib/pacemaker/pacemaker-* /usr/share/pacemaker \
 		/usr/sbin/{corosync,corosync-quorumtool,corosync-cmapctl,pacemakerd,cibadmin,crm_attribute,crm_mon,crm_node} \

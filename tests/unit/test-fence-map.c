@@ -28,6 +28,15 @@ static void add_device(struct buf *xml, const char *pairs, const char *meta)
 	buf_adds(xml, "</instance_attributes></op></operations></primitive>\n");
 }
 
+/* Wraps the elements as cibadmin does. */
+static void parse_elements(struct fence_map *map, const char *elements)
+{
+	AUTO_BUF struct buf xml = BUF_INIT;
+
+	buf_addf(&xml, "<xpath-query>%s</xpath-query>", elements);
+	assert_int_equal(fence_map_parse_cib(map, xml.data, NULL), 0);
+}
+
 /* Compares the own claims: NODE>PLUG, in brackets if inactive, and "!" for a misread map. */
 static void has_claims(const char *xml, const char *given, const char *wanted)
 {
@@ -35,7 +44,7 @@ static void has_claims(const char *xml, const char *given, const char *wanted)
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	assert_int_equal(fence_map_parse_cib(&map, xml), 0);
+	parse_elements(&map, xml);
 	if (given) {
 		assert_int_equal(fence_input_parse(&input, given, strlen(given)), 0);
 		fence_map_mark_own_devices(&map, &input);
@@ -119,7 +128,7 @@ static void test_complex_placement_device_is_not_assumed_to_fence_unlisted_nodes
 	static const char *const placements[] = {
 		"<rsc_location rsc=\"d\"><rule/></rsc_location>",
 		"<rsc_location rsc-pattern=\"^d\" node=\"n1\" score=\"-INFINITY\"/>",
-		"<rsc_location node=\"n1\"><resource_set><resource_ref id=\"d\"/></resource_set>",
+		"<rsc_location node=\"n1\"><resource_set><resource_ref id=\"d\"/></resource_set></rsc_location>",
 		PAIR("symmetric-cluster", "false"),
 		PAIR("symmetric-cluster", "No"),
 	};
@@ -162,7 +171,7 @@ static void test_plug_identifies_same_machine_on_devices_with_same_ip(void **sta
 	add_device(&xml, PAIR("password_file", "two") PAIR("power_timeout", "9") PAIR("ip", "a"),
 		   "");
 	add_device(&xml, PAIR("ip", "b") PAIR("password_file", "one") LIST("n2"), "");
-	assert_int_equal(fence_map_parse_cib(&map, xml.data), 0);
+	parse_elements(&map, xml.data);
 	assert_int_equal(map.devices[0].plug_namespace_hash, map.devices[1].plug_namespace_hash);
 	assert_int_not_equal(map.devices[0].plug_namespace_hash,
 			     map.devices[2].plug_namespace_hash);

@@ -129,6 +129,7 @@ static long long fence_rival(struct side view)
 	static const struct fence_ops ops = {.read_power = device_read, .set_power = device_set};
 	static const struct agent tested = {.name = "fence_test", .fence_ops = &ops};
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+	AUTO_BUF struct buf cib = BUF_INIT;
 	struct fence_config config = {.plug = "machine",
 				      .status_sleep_ms = 1000,
 				      .priority_delay = view.priority_delay_ms};
@@ -137,7 +138,8 @@ static long long fence_rival(struct side view)
 	split_at = simulated_now();
 	off_sent_at = -1;
 	target_state = view.target_is_off ? FENCE_OFF : FENCE_ON;
-	assert_int_equal(fence_map_parse_cib(&map, view.cib), 0);
+	buf_addf(&cib, "<xpath-query>%s</xpath-query>", view.cib);
+	assert_int_equal(fence_map_parse_cib(&map, cib.data, NULL), 0);
 	if (view.is_monitored) {
 		struct fence monitor = {.agent = &tested,
 					.action = "monitor",
@@ -212,8 +214,9 @@ static void test_one_node_survives_any_outage(void **state)
 
 static void test_one_node_survives_with_a_long_head_start(void **state)
 {
-	sweep(PAIR "<primitive id=\"d\" class=\"stonith\" type=\"fence_test\"><instance_attributes>"
-		   "<nvpair name=\"pcmk_delay_base\" value=\"left:0s;right:15s\"/></primitive>",
+	sweep(PAIR
+	      "<primitive id=\"d\" class=\"stonith\" type=\"fence_test\"><instance_attributes>"
+	      "<nvpair name=\"pcmk_delay_base\" value=\"left:0s;right:15s\"/></instance_attributes></primitive>",
 	      15000, 0);
 }
 
