@@ -178,8 +178,8 @@ objects: $(patsubst %.c,$(O)/%.o,$(filter %.c,$(C_FILES)))
 .PHONY: check-quick check check-built check-full check-full-built check-programs
 REPLAYERS := $(FUZZ:%=$(B)/tests/fuzz/%)
 check-programs: all test-programs $(RENDERERS) $(REPLAYERS)
-check-quick: all $(call programs,unit) $(RENDERERS) $(REPLAYERS) ## run the tests that need no root, network or cluster (1 minute)
-	$(Q)tests/run --allow-skips --tier quick
+check-quick: all $(call programs,unit) $(RENDERERS) $(REPLAYERS) ## run the tests that need no root, network or cluster (1 minute); SUBJECT= selects some
+	$(Q)tests/run --allow-skips --tier quick $(SUBJECT)
 check: deps-present ## run check-quick, and test every agent under real Pacemaker (root; 10 minutes)
 	$(Q)$(MAKE) --no-print-directory check-built
 check-built: check-programs
@@ -251,9 +251,11 @@ coverage: coverage-programs ## report which destructive code the host and cluste
 	$(Q)rm -rf $(B)/coverage/profiles
 	$(Q)export BUILD=$(B)/coverage; tests/run $(TESTS); status=$$?; tests/coverage && exit $$status
 
-.PHONY: lint
-lint: objects ## check formatting, includes, size limits, scripts and pages; run static analysis
+.PHONY: lint analyze
+lint: objects ## check formatting, includes, size limits, scripts and pages; run static analysis on what has changed
 	$(Q)V=1 tests/run lint/test-source-lint lint/test-source-analysis
+analyze: ## run static analysis on every file, and record the commit as the baseline of `make lint`
+	$(Q)tests/lint/record-baseline .
 
 .PHONY: fuzz fuzzers
 SECONDS ?= 30
@@ -472,17 +474,19 @@ $(RENDERERS): $(B)/render/%: $(RENDER_OBJECTS) $(B)/rooms/%.a $(LIBCOMMON)
 # A test is linked only with the rooms whose headers it includes, because each agent defines `agent`.
 # A support file of tests/unit is linked before libcommon.a if the test includes its header, so that a
 # fake overrides the real function. The others are linked after it.
-TEST_ARCHIVES := $(call archives,$(ALL_ROOMS)) $(B)/ocf-metadata.a $(LIBCOMMON)
-includes = $(shell grep -l '^#include "$1/' $2)
-test_libs = $(foreach r,$(ALL_ROOMS),$(if $(call includes,$r,$1),$(call archives,$r))) \
-	$(if $(call includes,ocf-metadata,$1),$(B)/ocf-metadata.a) $(LIBCOMMON) $(VERSION_O) $(call libs,$(TEST_PKGS))
+# It depends on no other room, so that an edit relinks only the tests of its subject.
+INCLUDED_DIRS := $(shell grep -sHo '^.include "[^/"]*/' tests/*/*.c | sed 's/.include "//' | uniq)
+included_dirs = $(patsubst $1:%/,%,$(filter $1:%,$(INCLUDED_DIRS)))
+test_archives = $(call archives,$(filter $(call included_dirs,$1),$(ALL_ROOMS))) \
+	$(if $(filter ocf-metadata,$(call included_dirs,$1)),$(B)/ocf-metadata.a) $(LIBCOMMON)
+test_libs = $(call test_archives,$1) $(VERSION_O) $(call libs,$(TEST_PKGS))
 own_headers = $(shell sed -n 's/^#include "\([^/"]*\)\.h"$$/\1/p' $1)
 support = $(patsubst %.c,$(O)/%.o,$(wildcard $(patsubst %,tests/unit/%.c,$(call own_headers,$1))))
 $(B)/tests/cluster/rsync-wrong-history: private ALL_LDFLAGS += -Wl,--wrap=lineage_contains,--wrap=lineage_compare
 $(O)/cli/%.o $(O)/readyd/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
 
 $(call programs,unit host conformance cluster kernel lab bench): $(B)/%: $(O)/%.o \
-		$(B)/tests/unit/support.a $(TEST_ARCHIVES) | $(VERSION_O)
+		$(B)/tests/unit/support.a $$(call test_archives,$$*.c) | $(VERSION_O)
 	$(call say,LINK,$@)
 	@mkdir -p $(@D)
 	$(Q)$(link) $< $(if $(filter tests/unit/%,$*),$(call support,$*.c)) \
@@ -498,12 +502,12 @@ $(PRELOADS): $(B)/%.so: %.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) -std=gnu11 -Icommon -D_GNU_SOURCE $(WARNINGS) -O2 -g -shared -fPIC -Wl,-z,now $(PRELOAD_FLAGS) -o $@ $(filter %.c,$^)
 
-$(FUZZ:%=$(B)/tests/fuzz/%): $(B)/%: $(O)/%.o $(O)/tests/fuzz/replay.o $(TEST_ARCHIVES) | $(VERSION_O)
+$(FUZZ:%=$(B)/tests/fuzz/%): $(B)/%: $(O)/%.o $(O)/tests/fuzz/replay.o $$(call test_archives,$$*.c) | $(VERSION_O)
 	$(call say,LINK,$@)
 	@mkdir -p $(@D)
 	$(Q)$(link) $< $(O)/tests/fuzz/replay.o $(call test_libs,$*.c)
 
-$(FUZZ:%=$(B)/%): $(B)/%: $(O)/tests/fuzz/%.o $(TEST_ARCHIVES) | $(VERSION_O)
+$(FUZZ:%=$(B)/%): $(B)/%: $(O)/tests/fuzz/%.o $$(call test_archives,tests/fuzz/$$*.c) | $(VERSION_O)
 	$(call say,LINK,$@)
 	$(Q)$(link) -fsanitize=fuzzer $< $(call test_libs,tests/fuzz/$*.c)
 
