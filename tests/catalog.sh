@@ -11,12 +11,12 @@
 #	# timeout: SECONDS     default: TIMEOUT, or 900; 3600 at low priority
 #	# priority: low        it computes, and no delay can change its result; the default in tests/kernel
 #
-# tests/costs lists the CPU seconds and the elapsed seconds of each test. `tests/run --measure` updates it. A test
-# without a row is given a typical cost of its suite.
+# tests/costs lists the CPU seconds and the elapsed seconds of each test. `tests/run --measure` writes them
+# with one decimal. A whole number is an estimate, and a test without a row is given a typical cost of its suite.
 
 readonly known_tier='(quick|check|ci|static|full|soak|platforms(/[a-z]+)?)'
 readonly bounded_tiers=quick,check,ci,full
-declare -A path_of tiers_of subjects_of timeout_of priority_of cpu_of wall_of
+declare -A path_of tiers_of subjects_of timeout_of priority_of cpu_of wall_of measured_tenths_of
 catalog=()
 
 # Prints one line per test: its file, tiers, subjects, timeout and priority, separated by |.
@@ -48,6 +48,11 @@ load_catalog() {
 		cpu_of[$name]=$cpu wall_of[$name]=$wall
 	done < <(read_headers)
 	while read -r name cpu wall; do
+		# The queue counts in whole seconds. It takes a test of under a second to use half a core.
+		if [[ $cpu == *.* ]]; then
+			measured_tenths_of[$name]=$((10#${cpu/./}))
+			cpu=$((${cpu%.*} + 1)) wall=$((${wall%.*} > 0 ? ${wall%.*} + 1 : 2))
+		fi
 		cpu_of[$name]=$cpu wall_of[$name]=$wall
 	done < <(grep -sv '^#' tests/costs)
 }
