@@ -4,14 +4,11 @@
 
 #include <time.h>
 
-#include "base/deadline.h"
 #include "base/text.h"
-#include "cib/program.h"
+#include "cli/expiring_rule.h"
 #include "command/memory.h"
 
-#define CIBADMIN_TIMEOUT_MS 30000
 #define RULE_ID_PREFIX BAN_ID "-by-"
-#define EXPIRY_FORMAT "%Y-%m-%d %H:%M:%SZ"
 
 bool ban_find(const struct cib *cib, struct ban *ret_ban)
 {
@@ -21,57 +18,37 @@ bool ban_find(const struct cib *cib, struct ban *ret_ban)
 		.resource = xml_attr_or_empty(location, "rsc"),
 		.node = xml_attr_or_empty(xml_child(rule, "expression"), "value"),
 		.owner = skip_prefix(xml_attr_or_empty(rule, "id"), RULE_ID_PREFIX),
-		.expiry = xml_attr_or_empty(xml_child(rule, "date_expression"), "end"),
+		.expiry = expiring_rule_end(rule),
 	};
 	return ret_ban->owner;
 }
 
 bool ban_has_expired(const struct ban *ban)
 {
-	struct tm end = {0};
-
-	return strptime(ban->expiry, EXPIRY_FORMAT, &end) && timegm(&end) < time(NULL);
-}
-
-static int run_cibadmin(const char *const argv[], struct fault *fault)
-{
-	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
-
-	return program_read_output(argv, &deadline, fault, NULL);
+	return expiring_rule_has_ended(ban->expiry);
 }
 
 int ban_create(const struct ban *ban, long long lifetime_ms, bool replace, struct fault *fault)
 {
-	const time_t end = time(NULL) + (time_t)(lifetime_ms / 1000);
-	AUTO_BUF struct buf xml = BUF_INIT;
-	struct tm utc = {0};
-	char expiry[32];
+	AUTO_BUF struct buf rule_id = BUF_INIT, xml = BUF_INIT;
+	struct expiring_rule rule = {.expression_id_prefix = BAN_ID,
+				     .score = "-INFINITY",
+				     .node = ban->node,
+				     .expiry = time(NULL) + (time_t)(lifetime_ms / 1000)};
 
-	(void)gmtime_r(&end, &utc);
-	(void)strftime(expiry, sizeof(expiry), EXPIRY_FORMAT, &utc);
+	buf_addf(&rule_id, RULE_ID_PREFIX "%s", ban->owner);
+	rule.id = buf_text_or_exit(&rule_id);
 	buf_addf(&xml, "<rsc_location id=\"" BAN_ID "\" rsc=\"%s\">", ban->resource);
-	buf_addf(&xml, "<rule id=\"" RULE_ID_PREFIX "%s\" score=\"-INFINITY\" boolean-op=\"and\">",
-		 ban->owner);
-	buf_adds(&xml, "<expression id=\"" BAN_ID
-		       "-node\" attribute=\"#uname\" operation=\"eq\" value=\"");
-	xml_escape(&xml, ban->node);
-	buf_addf(&xml, "\"/><date_expression id=\"" BAN_ID "-end\" operation=\"lt\" end=\"%s\"/>",
-		 expiry);
-	buf_adds(&xml, "</rule></rsc_location>");
-	return run_cibadmin((const char *const[]){"cibadmin", replace ? "--replace" : "--create",
-						  "--scope", "constraints", "--xml-text",
-						  buf_text_or_exit(&xml), NULL},
-			    fault);
+	expiring_rule_print(&rule, &xml);
+	buf_adds(&xml, "</rsc_location>");
+	return expiring_constraint_send(replace ? "--replace" : "--create", buf_text_or_exit(&xml),
+					fault);
 }
 
 int ban_remove(const char *owner, struct fault *fault)
 {
-	AUTO_BUF struct buf xpath = BUF_INIT;
+	AUTO_BUF struct buf rule_id = BUF_INIT;
 
-	buf_addf(&xpath,
-		 "/cib/configuration/constraints/rsc_location[rule/@id='" RULE_ID_PREFIX "%s']",
-		 owner);
-	return run_cibadmin((const char *const[]){"cibadmin", "--delete", "--xpath",
-						  buf_text_or_exit(&xpath), NULL},
-			    fault);
+	buf_addf(&rule_id, RULE_ID_PREFIX "%s", owner);
+	return expiring_constraint_remove(BAN_ID, buf_text_or_exit(&rule_id), fault);
 }

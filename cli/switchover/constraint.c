@@ -5,20 +5,16 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdio.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cib/program.h"
+#include "cli/expiring_rule.h"
 #include "command/memory.h"
 
-#define CIBADMIN_TIMEOUT_MS 30000
 #define CONSTRAINT_EXPIRY_MARGIN_S 60 /* the DC evaluates the expiry with its own clock */
-#define DATE_TEXT_MAX 32
 
 #define MOVE_POLL_INTERVAL_MS 500
 #define REMOVER_EXIT_POLL_NS 50000000L
@@ -28,15 +24,6 @@
 #define CONSTRAINT_EXTENSION_MAX_MS 3600000
 #define CONSTRAINT_REMOVE_ATTEMPTS_MAX 3
 #define CONSTRAINT_REMOVE_RETRY_MS 2000
-
-/* In this format, dates sort as strings. */
-static void format_utc_date(time_t when, char text[DATE_TEXT_MAX])
-{
-	struct tm tm = {0};
-
-	(void)gmtime_r(&when, &tm);
-	(void)strftime(text, DATE_TEXT_MAX, "%Y-%m-%d %H:%M:%SZ", &tm);
-}
 
 /* Opens the <rsc_location>. Resource ids are XML names, which need no escaping. */
 static void constraint_print_resources(const struct move *move, struct buf *xml)
@@ -56,55 +43,39 @@ static void constraint_print_resources(const struct move *move, struct buf *xml)
 void constraint_build(struct move_constraint *constraint, const struct move *move)
 {
 	const time_t now = time(NULL);
-	struct buf *xml = &constraint->xml, *rule = &constraint->rule_id;
-	char end[DATE_TEXT_MAX];
+	struct expiring_rule rule = {
+		.score = "INFINITY",
+		.role = move->promotable ? cib_promoted_role_name(&move->before->cib) : NULL,
+		.node = move->to,
+		.expiry = now + (time_t)(move->timeout_ms / 1000) + CONSTRAINT_EXPIRY_MARGIN_S,
+	};
 
 	constraint_free(constraint);
-	constraint->expiry = now + (time_t)(move->timeout_ms / 1000) + CONSTRAINT_EXPIRY_MARGIN_S;
-	format_utc_date(constraint->expiry, end);
-	buf_addf(rule, "%s-%lld-%d", MOVE_CONSTRAINT_ID, (long long)now, (int)getpid());
-	constraint_print_resources(move, xml);
-	buf_addf(xml, "<rule id=\"%s\" score=\"INFINITY\"", rule->data);
-	if (move->promotable)
-		buf_addf(xml, " role=\"%s\"", cib_promoted_role_name(&move->before->cib));
-	buf_addf(
-		xml,
-		" boolean-op=\"and\"><expression id=\"%s-node\" attribute=\"#uname\" operation=\"eq\" value=\"",
-		rule->data);
-	xml_escape(xml, move->to);
-	buf_addf(
-		xml,
-		"\"/><date_expression id=\"%s-end\" operation=\"lt\" end=\"%s\"/></rule></rsc_location>",
-		rule->data, end);
-	if (buf_error(rule) || buf_error(xml))
+	constraint->expiry = rule.expiry;
+	buf_addf(&constraint->rule_id, "%s-%lld-%d", MOVE_CONSTRAINT_ID, (long long)now,
+		 (int)getpid());
+	rule.id = rule.expression_id_prefix = buf_text_or_exit(&constraint->rule_id);
+	constraint_print_resources(move, &constraint->xml);
+	expiring_rule_print(&rule, &constraint->xml);
+	buf_adds(&constraint->xml, "</rsc_location>");
+	if (buf_error(&constraint->xml))
 		memory_exhausted();
 }
 
-/* Returns the <rule> of a switchover's constraint, or NULL, and stores its expiry, or NULL. */
-static const xmlNode *constraint_find_rule(const struct cib *cib, const char **ret_expiry)
+/* Returns the <rule> of a switchover's constraint, or NULL. */
+static const xmlNode *constraint_find_rule(const struct cib *cib)
 {
-	const xmlNode *rule = xml_child(xml_find_child(cib_section(cib, "constraints"),
-						       "rsc_location", "id", MOVE_CONSTRAINT_ID),
-					"rule");
-
-	*ret_expiry = xml_get_attr(xml_child(rule, "date_expression"), "end");
-	return rule;
-}
-
-static bool is_expired(const char *expiry)
-{
-	char now[DATE_TEXT_MAX];
-
-	format_utc_date(time(NULL), now);
-	return strcmp(expiry, now) < 0;
+	return xml_child(xml_find_child(cib_section(cib, "constraints"), "rsc_location", "id",
+					MOVE_CONSTRAINT_ID),
+			 "rule");
 }
 
 int check_no_other_switchover(const struct cib *cib, struct fault *fault)
 {
-	const char *expiry;
-	const xmlNode *rule = constraint_find_rule(cib, &expiry);
+	const xmlNode *rule = constraint_find_rule(cib);
+	const char *expiry = expiring_rule_end(rule);
 
-	if (!expiry || is_expired(expiry))
+	if (!*expiry || expiring_rule_has_ended(expiry))
 		return 0;
 	return fault_set(
 		fault, FAULT_GENERIC, -EBUSY,
@@ -115,14 +86,7 @@ int check_no_other_switchover(const struct cib *cib, struct fault *fault)
 
 int constraint_remove(const char *rule, struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
-	char xpath[512];
-	const char *const argv[] = {"cibadmin", "--delete", "--xpath", xpath, NULL};
-
-	(void)snprintf(xpath, sizeof(xpath),
-		       "/cib/configuration/constraints/rsc_location[@id='%s'][rule/@id='%.256s']",
-		       MOVE_CONSTRAINT_ID, rule);
-	return program_read_output(argv, &deadline, fault, NULL);
+	return expiring_constraint_remove(MOVE_CONSTRAINT_ID, rule, fault);
 }
 
 static bool constraint_exists(const struct move_constraint *constraint, const struct cib *cib)
@@ -133,18 +97,14 @@ static bool constraint_exists(const struct move_constraint *constraint, const st
 int constraint_create(const struct move_constraint *constraint, const struct move *move,
 		      struct fault *fault)
 {
-	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
-	const char *const argv[] = {"cibadmin",	  "--create",		"--scope", "constraints",
-				    "--xml-text", constraint->xml.data, NULL};
 	AUTO_CIB_SNAPSHOT struct cib_snapshot now = CIB_SNAPSHOT_INIT;
-	const char *expiry;
-	const xmlNode *earlier = constraint_find_rule(&move->before->cib, &expiry);
+	const xmlNode *earlier = constraint_find_rule(&move->before->cib);
 	int r = 0;
 
-	if (expiry && is_expired(expiry))
+	if (expiring_rule_has_ended(expiring_rule_end(earlier)))
 		r = constraint_remove(xml_attr_or_empty(earlier, "id"), fault);
 	if (!r)
-		r = program_read_output(argv, &deadline, fault, NULL);
+		r = expiring_constraint_send("--create", constraint->xml.data, fault);
 	/* Another switchover may have started since the checks. */
 	if (r && !cib_snapshot_read(NULL, &now) && !constraint_exists(constraint, &now.cib) &&
 	    check_no_other_switchover(&now.cib, fault))
@@ -155,19 +115,11 @@ int constraint_create(const struct move_constraint *constraint, const struct mov
 /* Postpones the expiry if it is near. After a failure the next call tries again. */
 static void constraint_extend_expiry(struct move_constraint *constraint)
 {
-	const struct deadline deadline = deadline_in(CIBADMIN_TIMEOUT_MS);
 	const time_t expiry = time(NULL) + CONSTRAINT_EXPIRY_MARGIN_S;
-	AUTO_BUF struct buf xml = BUF_INIT;
-	char end[DATE_TEXT_MAX];
 
 	if (expiry - constraint->expiry < CONSTRAINT_EXPIRY_MARGIN_S / 2)
 		return;
-	format_utc_date(expiry, end);
-	buf_addf(&xml, "<date_expression id=\"%s-end\" end=\"%s\"/>", constraint->rule_id.data,
-		 end);
-	if (!program_read_output((const char *const[]){"cibadmin", "--modify", "--scope",
-						       "constraints", "--xml-text", xml.data, NULL},
-				 &deadline, NULL, NULL))
+	if (!expiring_constraint_extend(constraint->rule_id.data, expiry, NULL))
 		constraint->expiry = expiry;
 }
 
