@@ -7,14 +7,15 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/attr.h"
 #include "base/line.h"
+#include "cluster/fence_history.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
+#include "text/xml_reader.h"
 
 #define PARAM_VARIABLE_PREFIX "OCF_RESKEY_"
 #define LOCAL_NODE_VARIABLE PARAM_VARIABLE_PREFIX "CRM_meta_on_node="
@@ -38,17 +39,32 @@ const char **pacemaker_environment(void)
 	return list;
 }
 
+static struct spawn_options tool_options(const char *const argv[], const char *const *environment)
+{
+	return (struct spawn_options){.argv = argv,
+				      .envp = environment,
+				      .stdin_fd = -1,
+				      .stdout_fd = -1,
+				      .die_with_parent = true};
+}
+
 int pacemaker_run(const char *const argv[], const struct deadline *deadline, struct buf *output,
 		  int *ret_status)
 {
 	AUTO_FREE const char **environment = pacemaker_environment();
-	const struct spawn_options options = {.argv = argv,
-					      .envp = environment,
-					      .stdin_fd = -1,
-					      .stdout_fd = -1,
-					      .die_with_parent = true};
+	const struct spawn_options options = tool_options(argv, environment);
 
 	return environment ? spawn_run_with_options(&options, deadline, output, ret_status) :
+			     -ENOMEM;
+}
+
+static int run_for_xml(const char *const argv[], const struct deadline *deadline, struct buf *xml,
+		       int *ret_status)
+{
+	AUTO_FREE const char **environment = pacemaker_environment();
+
+	return environment ? spawn_read_document(tool_options(argv, environment), deadline, xml,
+						 ret_status) :
 			     -ENOMEM;
 }
 
@@ -61,18 +77,17 @@ static bool tool_succeeds(const char *const argv[], const struct deadline *deadl
 	       !(output && buf_error(output));
 }
 
-/* Repeats a request that gets no reply, until the deadline. */
+/* Repeats a request that gets no reply, until the deadline. `xml` may be NULL. */
 static int run_cib_request(const char *const argv[], const struct deadline *deadline,
-			   struct buf *output, int *ret_status)
+			   struct buf *xml, int *ret_status)
 {
 	int r;
 
 	do {
 		const struct deadline attempt = deadline_capped(deadline, CIB_ATTEMPT_TIMEOUT_MS);
 
-		if (output)
-			buf_clear(output);
-		r = pacemaker_run(argv, &attempt, output, ret_status);
+		r = xml ? run_for_xml(argv, &attempt, xml, ret_status) :
+			  pacemaker_run(argv, &attempt, NULL, ret_status);
 	} while (r == -ETIMEDOUT && !deadline_passed(deadline));
 	return r;
 }
@@ -91,7 +106,7 @@ static int id_length(const char *resource)
 	return (int)strcspn(resource, ":");
 }
 
-/* Does the expression select an element? Replaces `xml`, unless it is NULL, with the elements, without their children. */
+/* Does the expression select an element? Appends the elements, without their children, to `xml` unless it is NULL. */
 PRINTF_LIKE(3, 4)
 static enum pacemaker_answer cib_selects(const struct deadline *deadline, struct buf *xml,
 					 const char *xpath_format, ...)
@@ -139,24 +154,30 @@ enum pacemaker_answer pacemaker_resource_is_within(const char *resource, const c
 
 #define PRIORITY_XPATH "meta_attributes/nvpair[@name='priority']"
 
+static int keep_first_id(void *data, const struct xml_tag *tag)
+{
+	struct buf *id = data;
+
+	if (!id->length)
+		buf_adds(id, xml_tag_attribute(tag, "id"));
+	return buf_error(id);
+}
+
 enum pacemaker_answer pacemaker_find_top_priority(const struct deadline *deadline, struct buf *id)
 {
-	static const char id_prefix[] = " id=\"";
-	AUTO_BUF struct buf xml = BUF_INIT;
+	static const struct xml_callbacks callbacks = {.start = keep_first_id};
+	AUTO_BUF struct buf xml = BUF_INIT, found = BUF_INIT;
 	/* INFINITY is not a number, and so passes. */
 	const enum pacemaker_answer answer = cib_selects(
 		deadline, &xml,
 		"(//resources//*[" PRIORITY_XPATH
 		"[not(@value <= 0 or @value < //resources//" PRIORITY_XPATH "/@value)]])[1]");
-	const char *value;
 
 	if (answer != PACEMAKER_YES)
 		return answer;
-	value = strstr(xml.data, id_prefix);
-	if (!value)
+	if (xml_read(xml.data, xml.length, &callbacks, &found, NULL) || !found.length)
 		return PACEMAKER_UNKNOWN;
-	value += strlen(id_prefix);
-	buf_add(id, value, strcspn(value, "\""));
+	buf_adds(id, found.data);
 	return buf_error(id) ? PACEMAKER_UNKNOWN : PACEMAKER_YES;
 }
 
@@ -222,51 +243,17 @@ void pacemaker_await_stable_membership(const struct deadline *deadline)
 
 /* Questions to the fencer ---------------------------------------------------------------------- */
 
-/* Returns the time of a fence event's result, or 0. Its form is "2026-12-27 01:30:45.123456 +01:00", or ends in "Z". */
-static time_t fence_event_completion_time(const char *event)
-{
-	static const char key[] = " completed=\"";
-	const char *text = strstr(event, key);
-	struct tm local = {.tm_sec = 0}, zone = {.tm_sec = 0};
-
-	if (text)
-		text = strptime(text + strlen(key), "%Y-%m-%d %H:%M:%S", &local);
-	if (!text || !strptime(text + strspn(text, ".0123456789"), " %z", &zone))
-		return 0;
-	return timegm(&local) - zone.tm_gmtoff;
-}
-
-/* The requests of one node to fence another. A time is 0 if there is no such result. */
-struct fence_history {
-	bool is_pending;
-	time_t failed_at;    /* the last failure of a request from that node's controller */
-	time_t succeeded_at; /* the last success of any node's request */
-};
-
 static bool read_fence_history(const char *target, const char *origin,
 			       const struct deadline *deadline, struct fence_history *history)
 {
 	/* Without --verbose, it lists only the last success. */
 	const char *const argv[] = {STONITH_ADMIN_PATH, "--history",	   target,
 				    "--verbose",	"--output-as=xml", NULL};
-	AUTO_BUF struct buf events = BUF_INIT, attribute = BUF_INIT;
+	AUTO_BUF struct buf xml = BUF_INIT;
+	int status = 0;
 
-	*history = (struct fence_history){.is_pending = false};
-	buf_addf(&attribute, " origin=\"%s\"", origin);
-	if (buf_error(&attribute) || !tool_succeeds(argv, deadline, &events))
-		return false;
-	for (char *rest = events.data, *event; (event = strsep(&rest, "\n"));) {
-		const bool is_from_origin = strcasestr(event, attribute.data);
-		const time_t completed = fence_event_completion_time(event);
-
-		if (is_from_origin && strstr(event, " status=\"pending\""))
-			history->is_pending = true;
-		else if (strstr(event, " status=\"success\""))
-			history->succeeded_at = MAX(history->succeeded_at, completed);
-		else if (is_from_origin && strstr(event, " client=\"pacemaker-controld."))
-			history->failed_at = MAX(history->failed_at, completed);
-	}
-	return true;
+	return !run_for_xml(argv, deadline, &xml, &status) && !status &&
+	       !fence_history_parse(xml.data, origin, history);
 }
 
 enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *peer, const char *self,

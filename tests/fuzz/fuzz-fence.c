@@ -12,6 +12,7 @@
  * 	7	the headers and the body of a BMC's login response
  * 	8	an openrc file or clouds.yaml
  * 	9	a proxy's URL
+ * 	10	the fencing history from stonith_admin
  */
 
 #include <stdint.h>
@@ -23,6 +24,7 @@
 #include "base/fault.h"
 #include "cloud/auth.h"
 #include "cloud/openrc.h"
+#include "cluster/fence_history.h"
 #include "fence/fence_input.h"
 #include "fence/fence_map.h"
 #include "fence/fence_params.h"
@@ -180,6 +182,15 @@ static void fuzz_proxy(const char *text)
 	proxy_release(&proxy);
 }
 
+static void fuzz_history(const char *text)
+{
+	struct fence_history history;
+
+	/* The empty document must not pass for an empty history. */
+	if (!fence_history_parse(text, "n1", &history) && !*text)
+		abort();
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = NULL;
@@ -219,6 +230,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		break;
 	case 9:
 		fuzz_proxy(text);
+		break;
+	case 10:
+		fuzz_history(text);
 		break;
 	default:
 		break;

@@ -115,8 +115,14 @@ scene_tools() {
 		done
 		echo "\$value" >"$WORK/cib/.\$\$" && exec mv "$WORK/cib/.\$\$" "$WORK/cib/\$name@\$node"
 	END
+	cat >"$WORK/bin/stonith_admin" <<-END
+		#!/bin/bash
+		echo '<pacemaker-result>'
+		[[ ! -f $WORK/fencing.\$2 ]] || cat "$WORK/fencing.\$2"
+		echo '</pacemaker-result>'
+	END
 	chmod 755 "$WORK"/bin/*
-	for tool in crm_attribute cibadmin crm_node attrd_updater; do
+	for tool in crm_attribute cibadmin crm_node attrd_updater stonith_admin; do
 		mount --bind "$WORK/bin/$tool" "/usr/sbin/$tool"
 	done
 }

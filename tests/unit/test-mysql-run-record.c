@@ -85,6 +85,7 @@ static void test_numbers_and_strings_round_trip_in_released_format(void **state)
 	CHECK_TIMER(unresponsive.started_ms, "silent_since");
 	CHECK_TIMER(commits_waiting.started_ms, "waiting_since");
 	CHECK_TIMER(replica_missing.started_ms, "missing_since");
+	CHECK_TIMER(fencing_unknown.started_ms, "fencing_unknown_since");
 	CHECK_TIMER(ack_stall_released.started_ms, "released_since");
 	CHECK_TIMER(rejoin_delay.started_ms, "hold_since");
 	CHECK_TIMER(reader_grace.started_ms, "grace_since");

@@ -23,7 +23,7 @@
 #define DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS                                                        \
 	2000 /* so that both primaries do not react concurrently */
 #define LOCAL_SERVER_TIMEOUT_MS 1000
-#define FENCER_QUERY_TIMEOUT_MS 1000
+#define FENCER_QUERY_TIMEOUT_MS 3000
 #define RECONNECT_SETTLE_MS 500
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
@@ -312,19 +312,34 @@ static bool must_drain_relay_log(const struct context *ctx)
  * When two nodes split, each requests the fencing of the other. The requests still run if the nodes meet again, so
  * this node can lose power until its own has succeeded, or the other's has had time to end. That one is only a
  * hint: the local fencer learns of it late or never, and may list it as pending after its node has restarted.
+ *
+ * An unreadable history may hide a request, so it counts as one for as long as a slow fence device takes.
  */
 static bool must_await_fencing(struct context *ctx)
 {
 	const struct deadline deadline = deadline_capped(&ctx->deadline, FENCER_QUERY_TIMEOUT_MS);
 	struct node_names others = ctx->partition_members;
+	enum pacemaker_answer unsettled = PACEMAKER_NO;
+	long long unknown_for_ms;
 
 	node_names_remove(&others, ctx->local_node);
-	if (others.count != 1 || pacemaker_fencing_is_unsettled(others.names[0], ctx->local_node,
-								&deadline) != PACEMAKER_YES)
+	if (others.count == 1)
+		unsettled =
+			pacemaker_fencing_is_unsettled(others.names[0], ctx->local_node, &deadline);
+	unknown_for_ms =
+		run_timer_track(ctx->call, fencing_unknown, unsettled == PACEMAKER_UNKNOWN);
+	if (unsettled == PACEMAKER_NO || unknown_for_ms >= PACEMAKER_SLOW_FENCING_S * 1000LL)
 		return false;
-	context_log(ctx, LOG_WARNING,
-		    "commits keep waiting until the fencing between this node and %s has ended",
-		    others.names[0]);
+	if (unsettled == PACEMAKER_UNKNOWN)
+		context_log(
+			ctx, LOG_WARNING,
+			"cannot read the fencing history of %s: commits keep waiting for up to %d s; check stonith_admin --history, and that Expat is installed",
+			others.names[0], PACEMAKER_SLOW_FENCING_S);
+	else
+		context_log(
+			ctx, LOG_WARNING,
+			"commits keep waiting until the fencing between this node and %s has ended",
+			others.names[0]);
 	return true;
 }
 
@@ -519,6 +534,7 @@ bool primary_needs_reconcile(const struct context *ctx)
 	return !all_replicas_are_in_sync(ctx) || ctx->status.commits_awaiting_ack > 0 ||
 	       events_are_pending(ctx) ||
 	       run_timer_is_running(run_record_get(ctx->call, commits_waiting)) ||
+	       run_timer_is_running(run_record_get(ctx->call, fencing_unknown)) ||
 	       run_timer_is_running(run_record_get(ctx->call, replica_missing));
 }
 
@@ -544,6 +560,9 @@ static bool update_timers_should_await_acks(struct context *ctx, struct sync_set
 		run_timer_restart_or_clear(ctx->call, commits_waiting,
 					   ctx->status.commits_awaiting_ack > 0);
 	}
+	if (!missing && ctx->status.commits_awaiting_ack <= 0 && !must_drain_relay_log(ctx))
+		(void)run_timer_track(ctx->call, fencing_unknown,
+				      false); /* the next stall gets the full time */
 	facts->commit_acks_stalled = replica_ack_is_overdue(ctx, stalled);
 	facts->reconnect_overdue = replica_ack_is_overdue(
 		ctx, run_timer_track(ctx->call, replica_missing, missing && can_replace_peer));

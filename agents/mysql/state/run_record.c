@@ -71,6 +71,7 @@ static const struct field fields[] = {
 	{AT(commits_waiting), "waiting_since", .type = FIELD_TIMER},
 	{AT(ack_progress), "waiting_acked", .type = FIELD_STRING},
 	{AT(replica_missing), "missing_since", .type = FIELD_TIMER},
+	{AT(fencing_unknown), "fencing_unknown_since", .type = FIELD_TIMER},
 	{AT(ack_stall_released), "released_since", .type = FIELD_TIMER},
 	{AT(rejoin_delay), "hold_since", .type = FIELD_TIMER},
 	{AT(reader), "reader", FIELD_ENUM, {NULL, "0", "1"}},

@@ -98,6 +98,7 @@ struct run_record {
 	struct run_timer commits_waiting;    /* commits wait without progress */
 	const char *ack_progress;	     /* "EPOCH:COUNT" of acknowledgements when that began */
 	struct run_timer replica_missing;    /* an in-sync replica is disconnected */
+	struct run_timer fencing_unknown;    /* the fencing history cannot be read */
 	struct run_timer ack_stall_released; /* since stalled commits were last released */
 	struct run_timer rejoin_delay;	     /* since a repeated release; no replica may join */
 
