@@ -188,13 +188,10 @@ int fence_run_action(struct fence *fence);
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
- * Traces a request and notes it for the race; data is the struct fence. The first failure_logs_left failures also go to the log,
+ * Traces a request; data is the struct fence. The first failure_logs_left failures also go to the log,
  * because an agent that Pacemaker kills cannot report its last error.
  */
 void fence_trace_request(const char *line, bool failed, void *data);
-
-/* Notes a connection to the device for the race; data is the struct fence. */
-void fence_trace_connection(long long connected_at_ms, void *data);
 
 /*
  * Makes an error known on all nodes, for `quorate status`, `why` and `timeline`. Pacemaker's fencing history

@@ -8,12 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/param.h>
 
 #include "base/hash.h"
 #include "base/line.h"
-#include "base/num.h"
 #include "fence/fence.h"
+#include "fence/fence_delay.h"
 #include "fence/fence_input.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
@@ -21,7 +20,6 @@
 #include "text/xml_reader.h"
 
 #define CIB_QUERY_TIMEOUT_MS 5000
-#define DELAY_MAX_MS 86400000
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_SINCE_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
 /* The parameters that have no influence on which machine a plug stands for. */
@@ -116,46 +114,12 @@ const char *fence_map_find_node(const struct fence_map *map, const char *name)
 	return count == 1 ? similar : NULL;
 }
 
-static bool fence_map_node_is_remote(const struct fence_map *map, const char *name)
+bool fence_map_node_is_remote(const struct fence_map *map, const char *name)
 {
 	FOR_EACH_PACKED_STRING(node, map->remote_nodes.data, map->remote_nodes.length, 1)
 		if (!strcasecmp(node, name))
 			return true;
 	return false;
-}
-
-/* Returns a duration, or the longest one in a map such as "n1:10s;n2:0s". text may be NULL. */
-static long long longest_duration_ms(const char *text)
-{
-	AUTO_FREE char *copy = text ? strdup(text) : NULL;
-	long long longest = 0, duration;
-
-	for (char *rest = copy, *entry; (entry = strsep(&rest, HOST_MAP_SEPARATORS));) {
-		const char *colon = strrchr(entry, ':');
-
-		if (!num_parse_duration(colon ? colon + 1 : entry, &duration))
-			longest = MAX(longest, MIN(duration, DELAY_MAX_MS));
-	}
-	return longest;
-}
-
-long long fence_map_longest_delay_ms(const struct fence_map *map)
-{
-	long long longest = 0;
-
-	for (size_t i = 0; i < map->device_count; i++) {
-		const struct fence_device *device = &map->devices[i];
-		const long long base =
-			longest_duration_ms(fence_device_param(device, "pcmk_delay_base"));
-		const long long random =
-			longest_duration_ms(fence_device_param(device, "pcmk_delay_max"));
-		const long long own =
-			longest_duration_ms(fence_device_param(device, "delay")) +
-			longest_duration_ms(fence_device_param(device, "priority_delay"));
-
-		longest = MAX(longest, MAX(base, random) + own);
-	}
-	return map->priority_delay_ms + longest;
 }
 
 static bool is_known_node(const struct fence_map *map, const char *name)
@@ -486,7 +450,7 @@ static void read_cluster_option(struct cib_reader *reader, const struct xml_tag 
 		 attribute_is(nvpair, "name", "fencing-action"))
 		reader->map->fences_by_power_off = !attribute_is(nvpair, "value", "reboot");
 	else if (attribute_is(nvpair, "name", "priority-fencing-delay"))
-		reader->map->priority_delay_ms = longest_duration_ms(value);
+		reader->map->priority_delay_ms = fence_delay_parse_ms(value);
 	else if (attribute_is(nvpair, "name", "dc-version"))
 		reader->settings->host_map_escapes_unsupported =
 			strverscmp(value, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;

@@ -77,15 +77,14 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 /* Returns the node with this name; else the only one that differs by a domain; else NULL. */
 const char *fence_map_find_node(const struct fence_map *map, const char *name);
 
+bool fence_map_node_is_remote(const struct fence_map *map, const char *name);
+
 /*
  * Returns the name under which the target would fence the host, or NULL if it cannot. With more than two
  * nodes, only one partition has the quorum that fencing needs.
  */
 const char *fence_map_name_for_rival(const struct fence_map *map, const char *target,
 				     const char *host_name);
-
-/* Returns an upper bound of the time by which the configured delays postpone the fencing of a node. */
-long long fence_map_longest_delay_ms(const struct fence_map *map);
 
 /* Returns the value of a parameter, or NULL if it is unset or empty. */
 const char *fence_device_param(const struct fence_device *device, const char *name);

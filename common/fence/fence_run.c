@@ -23,7 +23,6 @@
 #include "fence/fence.h"
 #include "fence/fence_map.h"
 #include "fence/fence_peer.h"
-#include "fence/fence_priority.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"
 #include "ocf/params.h"
@@ -52,6 +51,9 @@
 #define REBOOT_POWER_ON_TIMEOUT_MIN_MS 5000  /* for a reboot's power-on, even past the deadline */
 #define REBOOT_POWER_ON_TIMEOUT_MAX_MS 10000 /* its maximum time, unless the device is slower */
 #define REFUSED_POWER_ON_RETRY_MAX_MS 60000  /* further time for it, within power_timeout */
+#define WAITING_POLL_INTERVAL_MS 5000	     /* during a delay, and before a turn */
+#define WAITING_POLL_MARGIN_MS                                                                     \
+	1000 /* the last of these polls ends about this long before the request */
 #define ENDPOINT_REQUESTS_MAX 6 /* limits the monitor of one endpoint, in units of shell_timeout */
 
 static const char *const power_state_names[] = {
@@ -94,7 +96,6 @@ struct fence_run {
 	size_t plug_count;
 	struct fault last_power_error; /* the device's last reason for not accepting a change */
 	long long status_latency_ms;
-	bool has_announced_turn; /* see await_turn() */
 };
 
 /*
@@ -431,7 +432,6 @@ static int plug_request_power(struct fence_run *run, struct plug_progress *plug,
 	if (r < 0)
 		return r;
 	save_last_error(run);
-	fence_race_note_request(&fence->race, r != FENCE_ACCEPTED);
 	fence_trace(fence, "%s: %s%s%s", *plug->name ? plug->name : "the machine",
 		    r == FENCE_ACCEPTED ? "accepted" :
 		    r == FENCE_BUSY	? "busy" :
@@ -518,34 +518,40 @@ static bool send_off_and_check_stays_off(struct fence_run *run, struct plug_prog
 	return false;
 }
 
-/*
- * Returns whether a power-off may be sent now (fence/fence_race.h). Sleeps until this node's turn if
- * another poll could overrun it. Once the device has accepted a request, the race is decided.
- */
-static bool await_turn(struct fence_run *run)
+/* Once the device has accepted a request, the race is decided. */
+static bool power_off_was_accepted(const struct fence_run *run)
 {
-	struct fence *fence = run->fence;
-	const long long wait_ms = fence_race_wait_ms(&fence->race);
-	const long long poll_ms = MAX(fence_config(fence)->status_sleep_ms, fence->min_poll_ms) +
-				  2 * run->status_latency_ms;
-
-	if (!wait_ms)
-		return true;
 	for (size_t i = 0; i < run->plug_count; i++)
 		if (run->plugs[i].accepted_requests && !run->plugs[i].off_sent_while_off)
 			return true;
-	if (!run->has_announced_turn)
-		log_line_no_stderr(
-			&fence->log, LOG_NOTICE,
-			"fencing was held up, and %s may be fencing this node: waiting %lld s for this node's turn",
-			fence->race.rival, (wait_ms + 999) / 1000);
-	run->has_announced_turn = true;
-	if (wait_ms <= poll_ms && fence_sleep(fence, wait_ms))
-		return true;
-	if (!run->last_power_error.kind)
-		(void)fault_set(&run->last_power_error, FAULT_GENERIC, 0,
-				"fencing was held up, and it is not yet this node's turn");
 	return false;
+}
+
+/*
+ * Waits until this node may take the plug's machine down (fence/fence_race.h), or until that is off and so cannot be
+ * fencing this node. Polls meanwhile to update *state and to notice an outage, but not if that could prolong the wait.
+ */
+static int await_permission(struct fence_run *run, struct plug_progress *plug,
+			    enum fence_power_state *state)
+{
+	struct fence *fence = run->fence;
+	int r = 0;
+
+	while (!r && *state != FENCE_OFF && !power_off_was_accepted(run)) {
+		const long long wait_ms = fence_race_wait_ms(fence);
+		const long long spare_ms =
+			wait_ms - WAITING_POLL_MARGIN_MS - 2 * run->status_latency_ms;
+		const bool polls = spare_ms > fence->min_poll_ms;
+		const long long interval_ms = MAX(WAITING_POLL_INTERVAL_MS, fence->min_poll_ms);
+
+		if (wait_ms && !fence_sleep(fence, polls ? MIN(spare_ms, interval_ms) : wait_ms))
+			return fault_set(&fence->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+					 "fencing was held up, and it is not yet this node's turn");
+		if (!polls)
+			break;
+		r = plug_read_state(run, plug, state);
+	}
+	return r;
 }
 
 static enum fence_power_state power_goal_state(enum power_goal goal)
@@ -581,8 +587,11 @@ static int step_toward_goal(struct fence_run *run, struct plug_progress *plug, e
 	}
 	if (goal == GOAL_POWER_OFF && state == FENCE_ON && plug->state_at_request == FENCE_OFF)
 		plug->request_attempted = false; /* it powered on after reporting off */
-	if (!power_request_is_due(run, plug, state) || (goal == GOAL_POWER_OFF && !await_turn(run)))
+	if (!power_request_is_due(run, plug, state))
 		return 0;
+	r = goal == GOAL_POWER_OFF ? await_permission(run, plug, &state) : 0;
+	if (r || state == power_goal_state(goal))
+		return r;
 	r = plug_request_power(run, plug, power_goal_state(goal), state);
 	return r ? r : 1;
 }
@@ -647,46 +656,6 @@ static int switch_plugs_and_wait(struct fence_run *run, enum power_goal goal)
 	}
 }
 
-/*
- * Returns how long priority_delay holds this node back. If no node is active, neither is ahead, so they take turns.
- * That is unnecessary for a target that is still in contact, such as one whose stop has failed.
- */
-static long long resolve_priority_delay_ms(struct fence *fence)
-{
-	struct fence_race *race = &fence->race;
-	const enum fence_active_node active =
-		fence_find_active_node(race->local, race->rival, &fence->deadline);
-
-	if (active == FENCE_ACTIVE_UNKNOWN && !fence_peer_responds(race->rival, &fence->deadline))
-		race->is_held_up = true;
-	return active == FENCE_ACTIVE_TARGET ? fence_config(fence)->priority_delay : 0;
-}
-
-/*
- * Gives the target the head start of `delay` and `priority_delay`, unless it is already off and so cannot be
- * fencing this node. The delay does not count toward the deadline.
- */
-static int grant_head_start(struct fence_run *run)
-{
-	struct fence *fence = run->fence;
-	const bool uses_priority = fence_config(fence)->priority_delay && fence->race.rival;
-	long long delay_ms = fence_config(fence)->delay;
-	enum fence_power_state state = FENCE_OFF;
-	int r = 0;
-
-	if (!delay_ms && !uses_priority)
-		return 0;
-	for (size_t i = 0; !r && state == FENCE_OFF && i < run->plug_count; i++)
-		r = plug_read_state(run, &run->plugs[i], &state);
-	if (r || state == FENCE_OFF)
-		return r;
-	if (uses_priority && !fence->race.is_held_up)
-		delay_ms += resolve_priority_delay_ms(fence);
-	fence->deadline = deadline_in(deadline_left_ms(&fence->deadline) + delay_ms);
-	(void)fence_sleep(fence, delay_ms);
-	return 0;
-}
-
 static int action_on_or_off(struct fence_run *run)
 {
 	const enum power_goal goal = strcmp(run->fence->action, "on") ? GOAL_POWER_OFF :
@@ -698,16 +667,27 @@ static int action_on_or_off(struct fence_run *run)
 	return r;
 }
 
-/* Sends each plug a request that needs no polling. The state is read only to verify the target. */
-static int request_for_each_plug(struct fence_run *run,
+/*
+ * Sends each plug a request that needs no polling. The state is read only to verify the target, and to skip a delay.
+ * With `takes_node_down`, the request waits as a power-off does.
+ */
+static int request_for_each_plug(struct fence_run *run, bool takes_node_down,
 				 int (*request)(struct fence *fence, const char *plug))
 {
-	enum fence_power_state state;
+	const bool reads_state = run->fence->target_node ||
+				 (takes_node_down && fence_config(run->fence)->delay);
 	int r = 0;
 
 	for (size_t i = 0; !r && i < run->plug_count; i++) {
-		if (run->fence->target_node)
+		enum fence_power_state state = FENCE_ON;
+
+		if (reads_state)
 			r = plug_read_state(run, &run->plugs[i], &state);
+		/* One wait covers all plugs, so that the node is not left half reset. */
+		if (!r && takes_node_down && state != FENCE_OFF) {
+			r = await_permission(run, &run->plugs[i], &state);
+			takes_node_down = false;
+		}
 		if (!r)
 			r = request(run->fence, run->plugs[i].name);
 	}
@@ -789,7 +769,7 @@ static int action_reboot(struct fence_run *run)
 {
 	const bool cycle = fence_config(run->fence)->method == FENCE_METHOD_CYCLE &&
 			   run->ops->power_cycle;
-	int r = cycle ? request_for_each_plug(run, run->ops->power_cycle) : -ENOTSUP;
+	int r = cycle ? request_for_each_plug(run, true, run->ops->power_cycle) : -ENOTSUP;
 	const bool was_reset = !r;
 
 	if (r == -ENOTSUP) {
@@ -987,7 +967,7 @@ static int action_monitor(struct fence_run *run)
 
 static int action_diag(struct fence_run *run)
 {
-	return request_for_each_plug(run, run->ops->send_nmi);
+	return request_for_each_plug(run, false, run->ops->send_nmi);
 }
 
 static void print_listed_plug(const char *plug, const char *alias, enum fence_power_state state,
@@ -1039,43 +1019,22 @@ const char *fence_action_name(const struct fence_ops *ops, size_t n)
 	return NULL;
 }
 
-static void begin_race(struct fence *fence)
-{
-	const struct fence_map *map = fence->plug_map;
-	const char *target = fence->target_node;
-	struct utsname host;
-
-	if (map && target && !uname(&host))
-		fence_race_begin(&fence->race, target,
-				 fence_map_name_for_rival(map, target, host.nodename),
-				 fence_map_longest_delay_ms(map));
-}
-
 int fence_run_action(struct fence *fence)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
-	const bool fences_node = word_list_contains("off reboot", " ", fence->action);
-	const bool blocks_fencing = fence->is_run_by_pacemaker && !strcmp(fence->action, "monitor");
-	const long long monitor_started_at = blocks_fencing ? fence_race_monitor_begin() : 0;
 	struct fence_run run = {.fence = fence, .ops = ops};
 	int r;
 
-	if (fences_node)
-		begin_race(fence);
+	fence_race_begin(fence);
 	r = ops->open ? ops->open(fence) : 0;
 	if (!r && strcmp(fence->action, "monitor") != 0 && strncmp(fence->action, "list", 4) != 0)
 		r = parse_plug_list(&run, fence_config(fence)->plug);
-	if (!r && fences_node)
-		r = grant_head_start(&run);
 	for (size_t i = 0; !r && i < ARRAY_SIZE(fence_actions); i++)
 		if (!strcmp(fence_actions[i].name, fence->action))
 			r = fence_actions[i].run(&run);
-	if (!r)
-		fence_race_end(&fence->race);
 	if (ops->close)
 		ops->close(fence);
-	if (blocks_fencing)
-		fence_race_monitor_end(monitor_started_at);
+	fence_race_end(fence, !r);
 	if (r == -ETIMEDOUT)
 		fence->fault.kind = FAULT_TIMEOUT;
 	return r < 0 ? FENCE_EXIT_FAILED : r;

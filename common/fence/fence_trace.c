@@ -91,19 +91,11 @@ bool fence_publish_unfenceable(const struct fence *fence, const char *nodes, con
 	return published;
 }
 
-void fence_trace_connection(long long connected_at_ms, void *data)
-{
-	struct fence *fence = data;
-
-	fence_race_note_connection(&fence->race, connected_at_ms);
-}
-
 void fence_trace_request(const char *line, bool failed, void *data)
 {
 	struct fence *fence = data;
 
 	fence_trace(fence, "%s", line);
-	fence_race_note_request(&fence->race, failed);
 	if (!failed && fence->endpoint_deadline.at_ns)
 		fence->deadline = deadline_capped(&fence->endpoint_deadline,
 						  fence_config(fence)->shell_timeout);

@@ -28,6 +28,9 @@
 #define HASHED_CA_LINKS_MIN 50	    /* there are more than 100 public CAs */
 #define HTTP_HEADER_BYTES_MAX 65536 /* bytes */
 #define TRANSFERS_MAX 12
+#define SILENT_CONNECT_MS 2000 /* a host's kernel answers at once, so two packets have been lost */
+#define SILENT_LOOKUP_MS 8000  /* the resolver has also tried another name server */
+#define SILENCE_CHECK_INTERVAL_MS 500
 /* CURLMOPT_QUICK_EXIT, which older headers lack. The library may be newer than the build. */
 #define MULTI_OPTION_QUICK_EXIT ((CURLMoption)21)
 #define SIGV4_ALGORITHM "AWS4-HMAC-SHA256"
@@ -61,7 +64,9 @@ struct transfer {
 	bool is_write;
 	bool other_attempt_answered; /* so this one is only left to finish */
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
-	bool has_socket;	     /* or has asked for one, so its name lookup has ended */
+	long long socket_requested_at_ms;	/* 0 until its name lookup has ended */
+	bool has_started_handshake;		/* so the server has accepted the connection */
+	struct certificate_pins *required_pins; /* or NULL */
 	/* See on_open_socket(). */
 	const struct http_session *session;
 	uint64_t address_hashes[2]; /* of the last IPv4 and IPv6 address that it has tried */
@@ -167,7 +172,7 @@ static void http_drop_transfer(struct http_session *http, struct transfer *t)
 {
 	if (!t->curl_handle)
 		return;
-	if (t->dns_lookup_started && !t->has_socket && !t->is_finished) {
+	if (t->dns_lookup_started && !t->socket_requested_at_ms && !t->is_finished) {
 		http_leak_transfer(http, t->curl_handle);
 	} else {
 		(void)http->libcurl.multi_remove_handle(http->curl_multi, t->curl_handle);
@@ -413,7 +418,8 @@ static curl_socket_t on_open_socket(void *data, curlsocktype purpose, struct cur
 
 	if (!t)
 		return CURL_SOCKET_BAD;
-	t->has_socket = true;
+	if (!t->socket_requested_at_ms)
+		t->socket_requested_at_ms = clock_ms(CLOCK_MONOTONIC);
 	if (t->skips_silent_addresses && address_is_silent(t, hash)) {
 		t->has_skipped_address = true;
 		return CURL_SOCKET_BAD;
@@ -440,20 +446,26 @@ static void make_dns_cleanup_nonblocking(struct http_session *http, struct trans
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
-static CURLcode on_tls_context(CURL *easy, void *context, void *pins)
+static CURLcode on_tls_context(CURL *easy, void *context, void *transfer)
 {
-	pins_require(pins, context);
+	struct transfer *t = transfer;
+
+	t->has_started_handshake = true;
+	if (t->required_pins)
+		pins_require(t->required_pins, context);
 	return CURLE_OK;
 }
 
 /* The name is ignored only if libcurl has accepted the callback that checks the pins. */
-static void http_require_pinned_certificate(struct http_session *http, CURL *easy)
+static void http_watch_handshake(struct http_session *http, struct transfer *t)
 {
 	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
+	CURL *easy = t->curl_handle;
 
-	if (setopt(easy, CURLOPT_SSL_CTX_DATA, &http->pins) == CURLE_OK &&
+	t->required_pins = http->uses_pins ? &http->pins : NULL;
+	if (setopt(easy, CURLOPT_SSL_CTX_DATA, t) == CURLE_OK &&
 	    setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context) == CURLE_OK &&
-	    setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L) == CURLE_OK)
+	    t->required_pins && setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L) == CURLE_OK)
 		(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
@@ -486,8 +498,8 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_USERAGENT, "quorate");
 	(void)setopt(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
 	(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, o->insecure ? 0L : 2L);
-	if (http->uses_pins)
-		http_require_pinned_certificate(http, easy);
+	if (http->uses_pins || o->on_connection_failure)
+		http_watch_handshake(http, t);
 	(void)setopt(easy, CURLOPT_CAINFO, http->ca_bundle_path);
 	(void)setopt(easy, CURLOPT_CAPATH, o->ca_file ? NULL : HTTP_CA_DIRECTORY);
 	/* Without TLS, a proxy would see the credentials. */
@@ -613,6 +625,27 @@ static struct transfer *http_start_transfer(struct http_session *http,
 	return NULL;
 }
 
+/* libcurl reports the time of the connection only after the TLS handshake, and that of a proxy says nothing. */
+static bool has_reached_server(const struct http_session *http, const struct transfer *t)
+{
+	curl_off_t ready = 0;
+
+	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &ready);
+	return ready || t->has_started_handshake;
+}
+
+/* An attempt that has skipped an address may have tried none. */
+static void report_if_unreachable(const struct http_session *http, const struct transfer *t)
+{
+	const long long since = t->socket_requested_at_ms ?: t->started_at_ns / NS_PER_MS;
+	const long long limit = t->socket_requested_at_ms ? SILENT_CONNECT_MS : SILENT_LOOKUP_MS;
+	const bool failed = t->is_finished ? t->curl_result && !t->has_skipped_address :
+					     clock_ms(CLOCK_MONOTONIC) - since >= limit;
+
+	if (failed && http->options.on_connection_failure && !has_reached_server(http, t))
+		http->options.on_connection_failure(since, http->options.trace_data);
+}
+
 /*
  * Advances all transfers without blocking. Returns an attempt that has a response, or else
  * `current` if that has failed, or else NULL. Other transfers that have ended are dropped.
@@ -631,6 +664,8 @@ static struct transfer *http_poll_transfers(struct http_session *http, uint64_t 
 				t->curl_result = message->data.result;
 			}
 	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
+		if (t->curl_handle && current && !has_reached_server(http, current))
+			report_if_unreachable(http, t);
 		if (t->is_finished && t->curl_result == CURLE_OK && is_unanswered_attempt(t, hash))
 			return t;
 		if (t->is_finished && t != current)
@@ -662,25 +697,14 @@ static struct transfer *http_wait_for_response(struct http_session *http, struct
 	for (;;) {
 		struct transfer *ended = http_poll_transfers(http, current->request_hash, current);
 		const struct deadline until = http_transfer_deadline(http, current, repeated);
+		const struct deadline next_check =
+			deadline_capped(&until, SILENCE_CHECK_INTERVAL_MS);
 
 		if (ended || deadline_passed(&until))
 			return ended;
-		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0, deadline_left_ms(&until),
-					       NULL);
+		(void)http->libcurl.multi_poll(http->curl_multi, NULL, 0,
+					       deadline_left_ms(&next_check), NULL);
 	}
-}
-
-/* A connection to a proxy says nothing about the path beyond it, so there only the TLS handshake counts. */
-static void http_trace_connection(const struct http_session *http, const struct transfer *t)
-{
-	const CURLINFO stage = http->proxy.url.length ? CURLINFO_APPCONNECT_TIME_T :
-							CURLINFO_CONNECT_TIME_T;
-	curl_off_t elapsed_us = 0;
-
-	(void)http->libcurl.easy_getinfo(t->curl_handle, stage, &elapsed_us);
-	if (elapsed_us && http->options.trace_connection)
-		http->options.trace_connection(t->started_at_ns / NS_PER_MS + elapsed_us / 1000,
-					       http->options.trace_data);
 }
 
 static bool is_untrusted(const struct transfer *ended)
@@ -707,7 +731,6 @@ static int http_attempt(struct http_session *http, const struct http_request *re
 		*ret_ended = t = http_wait_for_response(http, t, repeated);
 		if (!t)
 			return 0;
-		http_trace_connection(http, t);
 		if (t->curl_result == CURLE_COULDNT_CONNECT && t->has_skipped_address)
 			skips_silent_addresses = false;
 		else if (!is_untrusted(t) || !http_add_system_ca_bundle(http))

@@ -42,8 +42,12 @@ struct http_options {
 	 * there was no response, or if the response is a rate limit or a server error. May be NULL.
 	 */
 	void (*trace)(const char *line, bool failed, void *data);
-	/* Receives the clock_ms(CLOCK_MONOTONIC) at which a finished attempt had reached the server. May be NULL. */
-	void (*trace_connection)(long long connected_at_ms, void *data);
+	/*
+	 * Called with trace_data when an attempt fails before it has reached the server, and repeatedly while one gets no
+	 * answer from the network. It receives the attempt's clock_ms(CLOCK_MONOTONIC). A server that has accepted the TCP
+	 * connection is reached, however slow its handshake or response is. May be NULL.
+	 */
+	void (*on_connection_failure)(long long attempted_at_ms, void *data);
 	void *trace_data;
 };
 

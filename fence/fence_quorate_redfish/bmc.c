@@ -44,7 +44,7 @@ int bmc_open(struct bmc *bmc, struct fence *fence, const char *host, const char 
 		.connect_timeout_ms = (int)c->fence.login_timeout,
 		.request_timeout_ms = (int)c->fence.shell_timeout,
 		.trace = fence_trace_request,
-		.trace_connection = fence_trace_connection,
+		.on_connection_failure = fence_race_note_connection_failure,
 		.trace_data = fence,
 	};
 	struct connection *connection = &bmc->connection;
