@@ -208,8 +208,7 @@ static void rule_node_without_fencing(const struct check_input *input, struct fi
 	}
 }
 
-/* Reads the devices' nodes and plugs as the fence agents do. After an error, the map is empty. */
-static int read_fence_host_maps(const struct cib *cib, struct fence_map *map, struct fault *fault)
+int read_fence_host_maps(const struct cib *cib, struct fence_map *map, struct fault *fault)
 {
 	AUTO_BUF struct buf xml = BUF_INIT;
 	int r;

@@ -10,6 +10,8 @@
 #include "cli/cluster/state.h"
 #include "ocf/record.h"
 
+struct fence_map;
+
 /* A part that could not be read is empty. */
 struct check_input {
 	struct cib cib;
@@ -64,6 +66,9 @@ void suggest_standby_and_return(const struct check_input *input, struct findings
 bool resource_is_banned(const struct cib *cib, const struct cib_primitive *resource,
 			const char *node);
 
+/* Reads the devices' nodes and plugs as the fence agents do. After an error, the map is empty. */
+int read_fence_host_maps(const struct cib *cib, struct fence_map *map, struct fault *fault);
+
 /* These are not part of rules_run(), because their findings do not affect the exit status. */
 extern const struct check_rule advice_rules[];
 void rule_nginx_file_missing(const struct resource_rule_context *check);
@@ -71,4 +76,6 @@ void rule_stock_nginx_binary_replaced(const struct resource_rule_context *check)
 void rule_managed_unit_enabled(const struct resource_rule_context *check);
 void rule_mysql_setting_handled(const struct resource_rule_context *check);
 void rule_fencing_unverified(const struct resource_rule_context *check);
+void rule_head_start_short(const struct check_input *input, struct findings *findings);
+void rule_quorum_device_missing(const struct check_input *input, struct findings *findings);
 void rule_certificate_expiring(const struct check_input *input, struct findings *findings);

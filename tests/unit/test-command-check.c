@@ -152,6 +152,74 @@ static void expect_floatip(const char *parameters, const char *rules)
 	assert_string_equal(found.data, rules);
 }
 
+#define PAIR_NODELIST "nodelist {\nnode {\nring0_addr: a\n}\nnode {\nring0_addr: b\n}\n}\n"
+#define TWO_NODE PAIR_NODELIST "quorum {\ntwo_node: 1\n}\n"
+#define NVPAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
+
+/* The devices fence n1 and n2. `expected` lists each piece of advice as RULE:FIXES, where FIXES is their number. */
+static void expect_advice_for_pair(const char *corosync, const char *option, const char *first,
+				   const char *second, const char *expected)
+{
+	CLEANUP(check_input_release) struct check_input input = {.cib_read_at_s = NOW};
+	AUTO_FINDINGS struct findings advice = FINDINGS_INIT;
+	AUTO_BUF struct buf text = BUF_INIT, found = BUF_INIT;
+	const char *const parameters[] = {first, second};
+
+	buf_addf(
+		&text,
+		"<cib><configuration><crm_config><cluster_property_set id='o'>%s</cluster_property_set></crm_config>"
+		"<nodes><node id='1' uname='n1'/><node id='2' uname='n2'/></nodes><resources>",
+		option);
+	for (int n = 1; n <= 2; n++)
+		buf_addf(
+			&text,
+			"<primitive id='power-n%d' class='stonith' type='fence_test'><instance_attributes id='i%d'>"
+			"<nvpair name='pcmk_host_list' value='n%d'/>%s</instance_attributes></primitive>",
+			n, n, n, parameters[n - 1]);
+	buf_adds(&text, "</resources><constraints/></configuration></cib>");
+	assert_int_equal(cib_parse(text.data, text.length, NULL, &input.cib), 0);
+	assert_int_equal(corosync_parse_conf(corosync, &input.corosync_settings), 0);
+	rules_run_table(advice_rules, &input, &advice);
+	for (size_t i = 0; i < advice.count; i++)
+		buf_addf(&found, "%s%s:%zu", i ? " " : "", advice.items[i].rule_name,
+			 advice.items[i].fixes.count);
+	assert_string_equal(found.data, expected);
+}
+
+static void test_pair_is_advised_a_head_start_and_a_quorum_device(void **state)
+{
+	static const char five[] = NVPAIR("priority_delay", "5");
+	static const char fifteen[] = NVPAIR("priority_delay", "15");
+	static const char by_node[] = NVPAIR("pcmk_delay_base", "n1:0s;n2:20s");
+	static const char enough[] = "quorum-device-missing:1";
+	static const struct {
+		const char *option, *first, *second, *expected;
+	} cases[] = {
+		{"", fifteen, fifteen, enough},
+		{"", by_node, by_node, enough},
+		{"", NVPAIR("delay", "15"), "", enough},
+		{NVPAIR("priority-fencing-delay", "15s"), "", "", enough},
+		{"", five, five, "head-start-short:2 quorum-device-missing:1"},
+		{"", fifteen, five, "head-start-short:2 quorum-device-missing:1"},
+		{"", "", "", "head-start-short:1 quorum-device-missing:1"},
+		{NVPAIR("priority-fencing-delay", "5s"), "", "",
+		 "head-start-short:1 quorum-device-missing:1"},
+		{"", NVPAIR("delay", "20"), NVPAIR("delay", "20"),
+		 "head-start-short:0 quorum-device-missing:1"},
+		{"", NVPAIR("pcmk_delay_max", "30"), "",
+		 "head-start-short:0 quorum-device-missing:1"},
+		{NVPAIR("priority-fencing-delay", "15s"), by_node, by_node,
+		 "head-start-short:0 quorum-device-missing:1"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+		expect_advice_for_pair(TWO_NODE, cases[i].option, cases[i].first, cases[i].second,
+				       cases[i].expected);
+	expect_advice_for_pair(PAIR_NODELIST "quorum {\ndevice {\nmodel: net\n}\n}\n", "", five,
+			       five, "");
+	expect_advice_for_pair("", "", five, five, "");
+}
+
 static void test_floatip_rules_depend_on_provider_and_mode(void **state)
 {
 	expect_floatip("provider=hetzner ip=203.0.113.7", "stop-needs-api:1");
@@ -440,6 +508,7 @@ int main(void)
 		cmocka_unit_test(test_prints_findings_as_json),
 		cmocka_unit_test(test_computes_effective_corosync_timeouts),
 		cmocka_unit_test(test_rejects_input_that_is_not_a_cib),
+		cmocka_unit_test(test_pair_is_advised_a_head_start_and_a_quorum_device),
 		cmocka_unit_test(test_floatip_rules_depend_on_provider_and_mode),
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
