@@ -113,6 +113,13 @@ power()
 api_url=https://192.0.2.254/digitalocean pcmk_host_map=\"${map%;}\")"
 }
 
+# Replaces that with the emulated BMCs of a pair, for cloud_provider=redfish.
+use_bmcs()
+{
+	edit power "(fence_quorate_redfish port_as_ip=1 username=admin \
+password_file=/etc/quorate/bmc.secret ca_file=/etc/quorate/cloud.pem pcmk_host_map=\"n1:192.0.2.101;n2:192.0.2.102\")"
+}
+
 recipe_up()
 {
 	cluster_up "$2" "${@:3}"

@@ -14,7 +14,7 @@ vip=${address%/*}
 realservers=${servers//=/ masq }
 
 copy_configuration crm
-add_fence_devices 5 "${power[@]}"
+add_fence_devices 15 "${power[@]}"
 set_resource_defaults 100
 
 crm_configure <<END

@@ -14,7 +14,7 @@ PATH+=:/usr/libexec/quorate
 [[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
 
 copy_configuration pcs
-add_fence_devices 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+add_fence_devices 15 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults "$stickiness"
 

@@ -13,7 +13,7 @@ gentle_moves=(is_banned_for_the_address has_the_address_moved_away hands_over_th
 address_moves=("${notified_moves[@]}" "${gentle_moves[@]}" is_fenced_by_hand loses_power_with_its_bmc)
 direct_clients=()
 # Even after a confirmation, Pacemaker waits for its own request: at most the head start plus stonith-timeout.
-readonly failed_fencing_seconds=65
+readonly failed_fencing_seconds=75
 
 dual_choose()
 {

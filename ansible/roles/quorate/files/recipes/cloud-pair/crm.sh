@@ -14,7 +14,7 @@ PATH+=:/usr/libexec/quorate
 [[ " ${address[*]}" == *" stop="* ]] || address+=(stop=leave)
 
 copy_configuration crm
-add_fence_devices 10 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
+add_fence_devices 15 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
 set_resource_defaults "$stickiness"
 
 crm_configure <<END

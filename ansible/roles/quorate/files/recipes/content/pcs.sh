@@ -12,7 +12,7 @@ PATH+=:/usr/libexec/quorate
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 
 copy_configuration pcs
-add_fence_devices 5 "${power[@]}"
+add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 

@@ -11,7 +11,7 @@ PATH+=:/usr/libexec/quorate
 . recipe-steps
 
 copy_configuration crm
-add_fence_devices 5 "${power[@]}"
+add_fence_devices 15 "${power[@]}"
 set_resource_defaults "$stickiness"
 
 crm_configure <<END
