@@ -8,7 +8,6 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/param.h>
-#include <sys/utsname.h>
 
 #include "base/buf.h"
 #include "base/file.h"
@@ -124,15 +123,14 @@ void fence_race_begin(struct fence *fence)
 	const long long now = clock_ms(CLOCK_MONOTONIC);
 	const bool fences_node = !strcmp(fence->action, "off") || !strcmp(fence->action, "reboot");
 	struct fence_race *race = &fence->race;
-	struct utsname host;
 
 	*race = (struct fence_race){.is_monitor = fence->is_run_by_pacemaker &&
 						  !strcmp(fence->action, "monitor"),
 				    .started_at_ms = now,
 				    .first_attempt_at_ms = now};
-	if (fences_node && fence->plug_map && fence->target_node && !uname(&host))
+	if (fences_node && fence->plug_map && fence->target_node && !uname(&race->host))
 		race->local = fence_map_name_for_rival(fence->plug_map, fence->target_node,
-						       host.nodename);
+						       race->host.nodename);
 	if (!race->local)
 		return;
 	race->rival = fence->target_node;

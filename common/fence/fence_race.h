@@ -17,6 +17,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <sys/utsname.h>
 
 #include "fence/fence_priority.h"
 
@@ -36,8 +37,10 @@ enum fence_outage {
 /* Private to fence_race.c. Times are milliseconds of CLOCK_MONOTONIC, and 0 until they are known. */
 struct fence_race {
 	const char *rival; /* the target, if it can be fencing this node; borrowed */
-	const char *local; /* the name under which it would do so; borrowed */
-	bool is_monitor;   /* one that Pacemaker runs */
+	const char
+		*local; /* the name under which it would do so; borrowed from the map or `host` */
+	struct utsname host;
+	bool is_monitor; /* one that Pacemaker runs */
 	enum fence_outage outage;
 	bool has_asked_for_quorum, quorum_decides;
 	long long started_at_ms, first_attempt_at_ms;

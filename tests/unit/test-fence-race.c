@@ -70,7 +70,7 @@ struct split {
 	long long retry_pause_ms;
 	const char *action; /* NULL: off */
 	const char *more_cib;
-	bool has_quorum_device, has_no_active_node;
+	bool has_quorum_device, has_no_active_node, cib_is_unreadable;
 	bool target_is_off, target_responds, device_resets;
 };
 
@@ -345,7 +345,8 @@ static struct outcome fence_again(const struct split *split, const struct node *
 	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	long long requested_at = node->fences_at;
 
-	read_cib(split, &map);
+	if (!split->cib_is_unreadable)
+		read_cib(split, &map);
 	run = (__typeof__(run)){.split = split,
 				.node = node,
 				.name = name_of(split, node),
@@ -696,6 +697,15 @@ static void test_only_a_pair_without_a_quorum_device_takes_turns(void **state)
 	assert_int_equal(favoured_sends_at(split), 7000);
 }
 
+static void test_turns_differ_without_the_cib(void **state)
+{
+	const struct split split = {.favoured = {.healed_at = 7000},
+				    .delayed = {.healed_at = 7000},
+				    .cib_is_unreadable = true};
+
+	assert_true(llabs(favoured_sends_at(split) - delayed_sends_at(split)) >= 10000);
+}
+
 static void test_machine_that_is_off_costs_no_wait(void **state)
 {
 	struct split split = {.head_start_ms = 15000, .target_is_off = true};
@@ -827,6 +837,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_a_pair_without_a_quorum_device_takes_turns),
+		cmocka_unit_test(test_turns_differ_without_the_cib),
 		cmocka_unit_test(test_machine_that_is_off_costs_no_wait),
 		cmocka_unit_test(test_priority_delay_applies_only_in_a_pair),
 		cmocka_unit_test(test_names_decide_if_no_node_is_active),
