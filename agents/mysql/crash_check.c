@@ -41,12 +41,13 @@ static bool run_has_ended_cleanly(const struct server_run *run, int dir)
 	return !run->crashed && !datadir_has_marker(dir, run->temp_tablespace);
 }
 
-void crash_check_after_stop(const char *datadir)
+void crash_check_after_stop(const char *datadir, pid_t server)
 {
 	AUTO_CLOSE int dir = -1;
 	struct server_run run;
 
 	if (!untrusted_dir_open(datadir, &dir) && !server_run_load(&run, dir) &&
+	    (!server || strtol(run.process_id, NULL, 10) == server) &&
 	    run_has_ended_cleanly(&run, dir))
 		(void)unlinkat(dir, SERVER_RUN_FILE, 0);
 }

@@ -33,8 +33,12 @@ struct crash_check {
 	const struct server_status *status;
 };
 
-/* Forgets the last server process if it has shut down cleanly. Call it only while none is running. */
-void crash_check_after_stop(const char *datadir);
+/*
+ * Forgets the recorded server process if it has shut down cleanly. Call it only while none is running.
+ * Unless `server` is 0, the record of another process is kept: it shows the next start that `server`
+ * has run outside the cluster.
+ */
+void crash_check_after_stop(const char *datadir, pid_t server);
 
 /* Records an unclean stop before the next server process erases its traces. */
 int crash_check_before_start(const struct crash_check *check);

@@ -183,7 +183,7 @@ static int mysql_stop_instance(struct call *call, const void *config)
 		log_line(&call->log, LOG_WARNING, "killing the server: it does not answer");
 	r = process_stop(config, hung, &call->deadline, &call->fault);
 	if (!r && !hung && call->promotable)
-		crash_check_after_stop(((const struct mysql_config *)config)->datadir);
+		crash_check_after_stop(((const struct mysql_config *)config)->datadir, 0);
 	return r || !watcher_error ? r : watcher_client_stop(call);
 }
 

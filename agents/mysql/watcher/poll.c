@@ -446,8 +446,8 @@ static int inspect_server(struct server_job *job)
 				"the server is starting or in crash recovery, and has read %lld MB: ",
 				strtoll(io.data + 6, NULL, 10) / 1000000);
 	}
-	if (!job->server_pid && context_uses_replication(ctx))
-		crash_check_after_stop(ctx->config->datadir);
+	if (!job->server_pid && job->poll_options.exited_server && context_uses_replication(ctx))
+		crash_check_after_stop(ctx->config->datadir, job->poll_options.exited_server);
 	if (job->server_pid && job->server_pid != known)
 		job->new_server_pidfd = process_open_pidfd(ctx->config);
 	if (!r)
@@ -588,6 +588,7 @@ static void poll_on_server_exit(int fd, short events, void *data)
 	w->server.exited_at_unix = (double)clock_ns(CLOCK_REALTIME) / 1e9;
 	log_line(&w->log, LOG_INFO, "server process %d has exited", (int)w->server.pid);
 	(void)waitpid(w->server.pid, NULL, WNOHANG); /* reap the server if the watcher started it */
+	w->poll_scheduler.next_options.exited_server = w->server.pid;
 	forget_server_process(w);
 	broadcast_local_report(w, NULL);
 	if (w->write_fence.server_killed)

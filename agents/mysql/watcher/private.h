@@ -41,6 +41,7 @@ struct poll_options {
 	bool end_abandoned_sessions; /* before the position is read */
 	bool start_applier;
 	bool unblock_applier;
+	pid_t exited_server;		   /* since the previous poll; 0: none */
 	enum dual_authority new_authority; /* store it, unless it is AUTHORITY_NONE */
 	struct peer_query received_queries[PENDING_REQUESTS_MAX]; /* answer these with a report */
 	size_t received_query_count;
