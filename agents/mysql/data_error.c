@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/untrusted_dir.h"
-#include "mysql/watcher_client.h"
 
 #define MARKER_FORMAT_VERSION "1"
 #define MARKER_APPLIED "applied"
@@ -73,9 +72,7 @@ int data_error_track(struct context *ctx)
 	    untrusted_dir_open(ctx->config->datadir, &dir))
 		return 0;
 	if (has_stopped_at_data_error(status)) {
-		/* Without watchers no comparison could end the suspicion, so a repair by hand is trusted. */
-		if (ctx->data_tainted || datadir_has_marker(dir, DATA_ERROR_MARKER_FILE) ||
-		    !watcher_is_installed())
+		if (ctx->data_tainted || datadir_has_marker(dir, DATA_ERROR_MARKER_FILE))
 			return 0;
 		return record_error(ctx, dir);
 	}

@@ -406,8 +406,6 @@ static struct next_action decide_at_start(const struct instance_facts *f)
 			return ACTION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
 		return ACTION(MARK_PROMOTABLE, "the replica is in sync");
 	case FOLLOW_DIVERGED:
-		if (!may_await_copy(f))
-			break;
 		if (has_unexplained_data_error(f) && !f->rebuild_is_safe)
 			return ACTION(PREPARE_FOR_ELECTION,
 				      "the primary may be the damaged server");

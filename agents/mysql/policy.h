@@ -9,7 +9,7 @@
 
 /* Undoing errant transactions and comparing tables can take any time, and an action has a timeout. */
 enum rollback_policy {
-	ROLLBACK_POSTPONE, /* try again later; but roll back if no watcher is installed */
+	ROLLBACK_POSTPONE, /* try again later */
 	ROLLBACK_REQUEST,  /* report the divergence, for which the caller requests a repair */
 	ROLLBACK_RUN,
 };

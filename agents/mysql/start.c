@@ -58,7 +58,6 @@ static int join_cluster(struct observation *o)
 	if (!o->ctx.sql)
 		return 0;
 	o->server_pid = sql_server_pid(o->ctx.sql);
-	o->watcher_answered = watcher_is_installed(); /* it starts next */
 	context_set_apply_timeout(&o->ctx, START_RELAY_APPLY_TIMEOUT_MS);
 	return decide_and_act(o);
 }

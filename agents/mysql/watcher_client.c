@@ -11,7 +11,6 @@
 #include "base/num.h"
 #include "cluster/node_attribute.h"
 #include "daemon/daemon_ctl.h"
-#include "daemon/ready.h"
 #include "mysql/context.h"
 
 #define WATCHER_PROGRAM "quorate-mysql"
@@ -23,22 +22,12 @@
 #define SLOW_REQUEST_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
 #define REPLY_DEADLINE_MARGIN_MS 20  /* reserved for the reply to arrive */
 
-bool watcher_is_installed(void)
-{
-	char program[DAEMON_PROGRAM_PATH_MAX];
-
-	return !daemon_find_program(WATCHER_PROGRAM, program, NULL);
-}
-
 static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_ensure_responsive) *start)
 {
 	const struct mysql_config *config = call->config;
 	struct daemon_ctl daemon_ctl;
-	int r;
+	int r = daemon_ctl_init(&daemon_ctl, call->record_path);
 
-	if (!watcher_is_installed())
-		return 0;
-	r = daemon_ctl_init(&daemon_ctl, call->record_path);
 	if (r)
 		return fault_set_errno(&call->fault, r, "%s", call->record_path);
 	/*

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The agent's interface to the watcher (watcher/watcher.h). Without the watcher, the agent is
+ * The agent's interface to the watcher (watcher/watcher.h). While the watcher is down, the agent is
  * slower, has no write fence, and notices changes only at the next monitor.
  */
 #pragma once
@@ -14,12 +14,7 @@ struct context;
 struct record;
 struct server_status;
 
-bool watcher_is_installed(void);
-
-/*
- * Ensures that the daemon is running and responsive. Returns 0, even if it is not installed, or
- * -errno with the call's fault set.
- */
+/* Ensures that the daemon is running and responsive. Returns 0, or -errno with the call's fault set. */
 int watcher_client_ensure_running(struct call *call);
 
 /* Like watcher_client_ensure_running(), but replaces a running daemon without a gap. */

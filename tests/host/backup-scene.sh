@@ -94,7 +94,7 @@ next_second() {
 # Node 3 is the blank machine. Its server has no test accounts or tables.
 blank_machine() {
 	gone 3 || crash 3 || return
-	rm -rf "$WORK/db3" "$content" && SCENE_NODES=$SCENE_NODES node_make 3 && start_manually 3 --socket="$WORK/run3/sock" &&
+	rm -rf "$WORK/db3" "$content" && database_make 3 && start_manually 3 --socket="$WORK/run3/sock" &&
 		eventually 60 sql 3 "DROP DATABASE app; DROP USER app@'%'"
 }
 

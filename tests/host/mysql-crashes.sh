@@ -8,7 +8,6 @@ SCENE_OPTIONS=${CRASH_OPTIONS:-}
 # shellcheck source-path=SCRIPTDIR source=mysql-operations.sh
 . "$(dirname "${BASH_SOURCE[0]}")/mysql-operations.sh"
 
-wrap=(env "QUORATE_LIBEXECDIR=$BUILD/libexec")
 primary=1 replica=2
 if is_mariadb; then
 	SCENE_PARAMETERS+=(OCF_RESKEY_resync=backup OCF_RESKEY_rejoin=auto)

@@ -53,7 +53,7 @@ join() {
 	eventually 90 in_sync && agent "$1" promote && notify $((3 - $1)) post promote promote_uname="db$1"
 }
 
-# serve_on N: the shared address is on that node. Without Corosync, the watchers cannot announce that, so the nodes forget
+# serve_on N: the shared address is on that node. No vip resource asks the watchers to admit it, so the nodes forget
 # what they knew, and a probe asks Pacemaker.
 serve_on() {
 	echo "db$1" >"$WORK/address"

@@ -19,7 +19,7 @@ SCENE_OPTIONS=event-scheduler=ON
 . "$TOP/tests/interrupt.sh"
 
 interrupt_setup "$WORK/interrupt" mysql quorate-mysql mariadb
-wrap=("${interruptible[@]}" "QUORATE_LIBEXECDIR=$BUILD/libexec")
+wrap=("${interruptible[@]}")
 SCENE_PARAMETERS+=(OCF_RESKEY_rejoin=auto "OCF_RESKEY_resync=$(is_mariadb && echo backup || echo clone)")
 cluster_agent=interruptible_agent
 pair_is_usable=
@@ -151,7 +151,6 @@ pair_create() {
 	done
 	rm -rf "$WORK"/{db,rundir}[12] "$WORK"/{,disk?/}db*.{before-*,copy} "$WORK"/{cib,attributes}/* "$WORK"/acked.*
 	node_make 1 2
-	[[ -d $WORK/node1 ]] || scene_corosync || return
 	role=([1]=unpromoted [2]=unpromoted) last_id=0
 	cluster 1 2 && role[1]=promoted && sql 1 "CREATE TABLE app.keyless (what VARCHAR(40));
 		CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO SET @x = 1;

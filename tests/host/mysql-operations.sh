@@ -73,9 +73,9 @@ refused() {
 	! agent "$1" promote && grep "$2" "$WORK/said" && [[ $(sql "$1" 'SELECT @@read_only') == 1 ]]
 }
 
-# needs_rebuild ACTION [K=V...]: the action fails on node 2 because its data is tainted.
+# needs_rebuild ACTION [K=V...]: the action succeeds on node 2, which then waits for a copy because its data is tainted.
 needs_rebuild() {
-	! agent 2 "$@" && grep 'tables may differ' "$WORK/said"
+	agent 2 "$@" && awaits_copy 2 'tables may differ'
 }
 
 # shows_errant N: its watcher reports errant transactions.

@@ -7,13 +7,13 @@
 #	power_loss N...     the nodes lose their processes, unflushed data, run directories and node attributes at the
 #	                    same moment. They return with new boot IDs and without a server
 #	write_back N...     flushes their filesystems, as the kernel does by itself after some time
-#	on_node N CMD...    runs a program as a process of that node; without SCENE_FS, it just runs it
+#	on_node N CMD...    runs a program as a process of that node
 
 # shellcheck source-path=SCRIPTDIR source=../disk.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../disk.sh"
 
 # A node's processes share a mount namespace, which identifies them and holds the node's boot ID. It follows the test's
-# mounts under /run.
+# mounts.
 node_boot() {
 	local n=$1
 	cat /proc/sys/kernel/random/uuid >"$WORK/boot_id$n"
@@ -21,13 +21,12 @@ node_boot() {
 	unshare --mount --propagation slave sh -ec '
 		mount --bind "$1" /proc/sys/kernel/random/boot_id
 		setsid sleep infinity </dev/null >/dev/null 2>&1 &
-		echo $!' - "$WORK/boot_id$n" >"$WORK/init$n" && node_reach_corosync "$n"
+		echo $!' - "$WORK/boot_id$n" >"$WORK/init$n" && on_node "$n" sh -ec "$(own_directories "$n")"
 }
 
 # Sets the array node_entry to the words that run a program on the node.
 node_entry() {
-	node_entry=()
-	[[ ! -e $WORK/init$1 ]] || node_entry=(nsenter --target "$(<"$WORK/init$1")" --mount --wd="$PWD")
+	node_entry=(nsenter --target "$(<"$WORK/init$1")" --mount --wd="$PWD")
 }
 
 on_node() {
@@ -39,10 +38,10 @@ on_node() {
 # Gives the node an empty database on its own filesystem. A node that exists already loses its processes and data.
 node_install() {
 	local n=$1 disk=$WORK/disk$1
-	if [[ -e $WORK/init$n ]]; then
+	if [[ -e $disk ]]; then
 		power_loss "$n" && rm -rf "${disk:?}"/{db,lib}
 	else
-		mount --make-shared /run && disk_create "$disk" "$SCENE_FS" 2G && node_boot "$n"
+		disk_create "$disk" "$SCENE_FS" 2G
 	fi || return
 	mkdir -m 700 "$disk/lib" && cp -a "$WORK/template" "$disk/db" &&
 		ln -sfn "disk$n/db" "$WORK/db$n" && ln -sfn "disk$n/lib" "$WORK/lib$n" && write_back "$n"
@@ -72,7 +71,7 @@ nodes_are_dead() {
 power_loss() {
 	local n namespaces=()
 	for n in "$@"; do
-		[[ -e $WORK/init$n ]] || { echo "power_loss needs SCENE_FS, and node $n" >&2 && return 1; }
+		[[ -e $WORK/disk$n ]] || { echo "power_loss needs SCENE_FS, and node $n" >&2 && return 1; }
 		namespaces+=("$(stat -L -c %i "/proc/$(<"$WORK/init$n")/ns/mnt")")
 	done
 	signal_nodes STOP "${namespaces[@]}"

@@ -7,8 +7,8 @@
 # actions and notifications.
 #
 #	mysql_scene "$@"             first command of a test, after sourcing check.sh
-#	node_make N...               nodes db1, db2 ... with empty databases
-#	scene_corosync               connects their watchers; see mysql-corosync.sh
+#	node_make N...               nodes db1, db2 ... with empty databases, and a Corosync that connects their watchers
+#	database_make N...           the same for machines that are not members of the cluster
 #	agent N ACTION [K=V...]      runs the agent there, under the command in wrap=(), if any; its output
 #	                             is left in the file said
 #	notify N TYPE OPERATION [K=V...]
@@ -22,9 +22,13 @@
 #	load_begin N / load_end      four writing clients on node N; acknowledged numbers in the file acked
 #	missing N                    how many acknowledged rows that node lacks
 #	crash N                      kills the server; for power_loss, see mysql-power.sh
+#	kill_watcher N               the node is without one until its next monitor
 #	fail_over FROM TO            Pacemaker's actions after the primary's server, but not its node, has crashed;
 #	                             a third argument omits the notification
+#	start_candidate N            starts a crashed primary that is to be elected again
 #	rejoin N WRITER              starts a node that was stopped, and waits until it has caught up
+#	is_repaired N [K=V...]       runs monitors, which request any repair, until that replica is no longer degraded
+#	awaits_copy N RE [K=V...]    runs monitors until that replica waits for a manual copy, for a reason that matches
 #	caught_up N WRITER           whether node N has caught up with the primary
 #	same_everywhere N...         whether the table app.t is equal on those nodes
 
@@ -58,6 +62,7 @@ mysql_scene() {
 	# concurrent tests can have the same PID.
 	mkdir -m 1777 "$WORK/tmp"
 	export TMPDIR=$WORK/tmp
+	corosync_prepare
 	scene_tools
 	scene_template
 	trap scene_print_logs EXIT
@@ -145,7 +150,7 @@ scene_template() {
 	} | mariadbd --no-defaults --datadir="$t" --user=mysql --bootstrap >"$WORK/bootstrap.log" 2>&1
 }
 
-node_make() {
+database_make() {
 	local n
 	(umask 077 && echo secret-of-replication >"$WORK/secret")
 	for n in "$@"; do
@@ -154,15 +159,26 @@ node_make() {
 		# A server that starts deletes all temporary tables in its TMPDIR, so no two may share one.
 		mkdir -p "$WORK/run$n" "$WORK/rundir$n" "$WORK/tmp$n"
 		chown mysql:mysql "$WORK/run$n" "$WORK/tmp$n"
-		if [[ -z ${SCENE_FS:-} ]]; then
+		if ! node_create "$n"; then
+			check_not_ok "db$n has a mount namespace of its own"
+			check_done
+		elif [[ -z ${SCENE_FS:-} ]]; then
 			cp -a "$WORK/template" "$WORK/db$n"
 		elif ! node_install "$n"; then
 			check_not_ok "db$n has a filesystem of its own ($SCENE_FS)"
 			check_done
 		fi
 	done
+}
+
+node_make() {
+	database_make "$@"
 	SCENE_NODES="$*"
 	echo "${*/#/db}" >"$WORK/members"
+	corosync_start || {
+		check_not_ok "Corosync connects the nodes"
+		check_done
+	}
 }
 
 # node_empty N...: makes stopped nodes fresh installations, with accounts, but no database.
@@ -196,7 +212,8 @@ agent_environment() {
 		OCF_RESKEY_socket="$WORK/run$n/sock" OCF_RESKEY_pid="$WORK/run$n/pid"
 		OCF_RESKEY_log="$WORK/run$n/log" OCF_RESKEY_node_list="$(node_list)"
 		OCF_RESKEY_replication_user=repl OCF_RESKEY_replication_passwd_file="$WORK/secret"
-		QUORATE_STATEDIR="$WORK/lib$n" HA_LOGFILE="$WORK/log$n" TMPDIR="$WORK/tmp$n" "${SCENE_PARAMETERS[@]}"
+		QUORATE_STATEDIR="$WORK/lib$n" QUORATE_LIBEXECDIR="$BUILD/libexec" HA_LOGFILE="$WORK/log$n" TMPDIR="$WORK/tmp$n"
+		"${SCENE_PARAMETERS[@]}"
 	)
 }
 
@@ -253,6 +270,15 @@ app() {
 # watcher_pids NODE [PGREP OPTION]
 watcher_pids() {
 	pgrep "${@:2}" -f "quorate-mysql daemon $WORK/rundir$1/"
+}
+
+has_no_watcher() {
+	! watcher_pids "$1"
+}
+
+# The pattern also matches a child that the watcher has just forked.
+kill_watcher() {
+	kill -KILL "$(watcher_pids "$1" -o)" && eventually 60 has_no_watcher "$1"
 }
 
 # Watchers and agents also open the file briefly, to find the holder of the lock.
@@ -352,11 +378,36 @@ fail_over() {
 	agent "$to" promote || return 1
 }
 
+# With another value of rejoin, the server stays down until the other nodes have had time to elect one of themselves.
+start_candidate() {
+	agent "$1" start rejoin=manual && eventually 60 sql "$1" 'SELECT 1' && agent "$1" reload-agent
+}
+
 rejoin() {
 	local node=$1 writer=$2
 	notify "$writer" pre start start_uname="db$node"
 	agent "$node" start || return 1
 	eventually 60 caught_up "$node" "$writer" && notify "$writer" post promote
+}
+
+# monitor_replica N [K=V...]: a recurring monitor of the primary, and one of that replica. Prints why it is degraded.
+monitor_replica() {
+	agent "$(ledger | sed 's/.*writer=db\([0-9]\).*/\1/')" monitor CRM_meta_interval=10000 >&2
+	agent "$1" monitor CRM_meta_interval=10000 "${@:2}" >&2 &&
+		sed -n 's/^-n db-degraded -[UD] *//p' "$WORK/attributes/db$1" | tail -n 1
+}
+
+replica_state_matches() {
+	local state
+	state=$(monitor_replica "$1" "${@:3}") && echo "db$1 reports: $state" && [[ $state =~ $2 ]]
+}
+
+is_repaired() {
+	eventually 60 replica_state_matches "$1" '^$' "${@:2}"
+}
+
+awaits_copy() {
+	eventually 60 replica_state_matches "$1" "^replication has stopped: .*$2" "${@:3}"
 }
 
 caught_up() {

@@ -21,7 +21,6 @@
 #include "mysql/copy/staging.h"
 #include "mysql/roles/roles.h"
 #include "mysql/server/process.h"
-#include "mysql/watcher_client.h"
 
 #define MARIADB_CLIENT "/usr/bin/mariadb"
 #define MYSQL_SCANNED_BINLOGS_MAX 4 /* errant transactions are detected within seconds */
@@ -32,9 +31,7 @@ int defer_to_repair(const struct context *ctx)
 {
 	if (ctx->policy.rollback == ROLLBACK_REQUEST)
 		return DIVERGED_ERRANT;
-	if (ctx->policy.rollback == ROLLBACK_POSTPONE && watcher_is_installed())
-		return -EAGAIN;
-	return 0;
+	return ctx->policy.rollback == ROLLBACK_POSTPONE ? -EAGAIN : 0;
 }
 
 static int errant_refuse_rollback(struct context *ctx, const char *why)
@@ -49,10 +46,9 @@ static int errant_fail_rollback(struct context *ctx)
 	return DIVERGED_ERRANT;
 }
 
-/* Without a watcher, any action drops maintenance statements: the alternative would be a restart. */
 static int errant_defer_dropping_maintenance(struct errant_binlogs *e)
 {
-	const int r = watcher_is_installed() ? defer_to_repair(e->ctx) : 0;
+	const int r = defer_to_repair(e->ctx);
 
 	e->changes_no_data = true;
 	if (!r)
@@ -250,7 +246,7 @@ static void keep_unsaved_commits(struct context *ctx)
 
 /*
  * Undoes the errant row changes and removes them from the history. The data stays tainted unless the
- * touched rows then equal the primary's. An installation without watchers cannot compare them.
+ * touched rows then equal the primary's.
  *
  * A commit during the rollback costs a full copy, so a client that may be a recurring job must have paused first.
  */
@@ -259,11 +255,8 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 {
 	struct context *ctx = e->ctx;
 	AUTO_TOUCHED_ROWS struct touched_rows touched = {.table_count = 0};
-	const bool compares = watcher_is_installed();
 	const bool may_recur = e->tail_scan.extra_trx_count > 1 || demote_has_left_a_writer(ctx);
-	int r = errant_require_no_writer(ctx, may_recur && ctx->policy.rollback == ROLLBACK_RUN ?
-						      WRITER_QUIET_PERIOD_MS :
-						      0);
+	int r = errant_require_no_writer(ctx, may_recur ? WRITER_QUIET_PERIOD_MS : 0);
 
 	if (!r)
 		r = row_selection_prepare_session(ctx);
@@ -273,7 +266,7 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 		r = errant_refuse_fk_cascades(ctx, &touched);
 	if (r)
 		return r;
-	r = compares ? row_comparison_request(ctx, common, &touched) : 0;
+	r = row_comparison_request(ctx, common, &touched);
 	if (r)
 		return r == -ENOMSG || r == -EREMOTEIO ? errant_fail_rollback(ctx) : r;
 	r = errant_run_flashback(e);
@@ -284,11 +277,7 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 		keep_unsaved_commits(ctx);
 	if (r)
 		return r;
-	if (!compares) {
-		context_log(
-			ctx, LOG_WARNING,
-			"the rolled back rows are not compared with the primary: quorate-mysql is not installed");
-	} else if (errant_compare_touched_rows(ctx, primary, &touched)) {
+	if (errant_compare_touched_rows(ctx, primary, &touched)) {
 		if (ctx->status.errant_count)
 			keep_unsaved_commits(ctx);
 		return errant_fail_rollback(ctx);

@@ -424,10 +424,8 @@ static int suspect_data_of_earlier_epoch(struct context *ctx)
  */
 static int verify_and_change_source(struct context *ctx, const struct config_node *primary)
 {
-	/* Without watchers, no comparison could end the suspicion. */
 	const bool becomes_suspected =
-		repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl) &&
-		watcher_is_installed();
+		repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = replica_drop_stale_relay_log(ctx);
 
@@ -473,11 +471,6 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	return !r && becomes_suspected ? refuse_if_tables_may_differ(ctx, &theirs) : r;
 }
 
-static bool can_await_copy(const struct context *ctx)
-{
-	return ctx->config->resync != RESYNC_NONE || watcher_is_installed();
-}
-
 /*
  * Starts replication with `statement`, and waits for the connection. A receiver that cannot reach
  * the primary keeps trying, which is not a failure of this node.
@@ -501,8 +494,7 @@ static int follow_start_replication(struct context *ctx, const char *statement, 
 		r = replica_publish_may_vote(ctx);
 	if (r || status->receiving)
 		return r;
-	r = status->io_errno == IO_ERRNO_SOURCE_FATAL && can_await_copy(ctx) ? DIVERGED_POSITION :
-									       -EIO;
+	r = status->io_errno == IO_ERRNO_SOURCE_FATAL ? DIVERGED_POSITION : -EIO;
 	(void)context_fail(ctx, r, "cannot replicate from %s: %s", ctx->repl.primary,
 			   *status->last_repl_error ? status->last_repl_error :
 						      "not connected yet");
@@ -677,11 +669,12 @@ enum follow_result follow_primary(struct context *ctx, const struct config_node 
 			r = follow_await_first_event(ctx);
 	}
 	if ((r >= 0 || r == -EIO) && primary_refused_empty_replica(ctx))
-		r = fault_set(ctx->fault, FAULT_ARGS, DIVERGED_POSITION,
-			      "this server is empty and the data of %s predates its binary logs%s",
-			      primary->name,
-			      ctx->config->resync != RESYNC_NONE ?
-				      "" :
-				      ": set resync=backup, or copy the data directory here");
+		r = context_fail(
+			ctx, DIVERGED_POSITION,
+			"this server is empty and the data of %s predates its binary logs%s",
+			primary->name,
+			ctx->config->resync != RESYNC_NONE ?
+				"" :
+				": set resync=backup, or copy the data directory here");
 	return follow_result_of(r);
 }

@@ -17,7 +17,6 @@
 
 #include "mysql/copy/staging.h"
 #include "mysql/roles/roles.h"
-#include "mysql/watcher_client.h"
 
 /* A schema change on the primary can spoil an attempt. */
 #define VERIFICATION_ATTEMPTS_MAX 3
@@ -44,7 +43,7 @@ bool verification_is_possible(const struct context *ctx, const struct server_sta
 
 	return ctx->data_only_suspected && context_mode(ctx)->has_linear_history &&
 	       !status->has_repl_filter && !status_applied_but_not_binlogged(status) &&
-	       !status_has_errant(status, primary) && watcher_is_installed();
+	       !status_has_errant(status, primary);
 }
 
 /* The server lists only the objects that an account may see, so a comparison could pass for lack of privileges. */
