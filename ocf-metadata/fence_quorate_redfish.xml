@@ -208,7 +208,7 @@ pcmk_host_list.</longdesc>
     <parameter name="ca_file" unique="0" required="0">
       <getopt mixed="--ca-file=[path]"/>
       <content type="string"/>
-      <shortdesc lang="en">CA certificates for verifying the BMC. A PEM file of authorities, or of the BMCs' own certificates. A certificate that is itself in the file is trusted whatever its names and dates. The default is the host's trust store (/etc/ssl/certs).</shortdesc>
+      <shortdesc lang="en">CA certificates for verifying the BMC. A PEM file of authorities, or of the BMCs' own certificates. A certificate that is itself in the file is trusted whatever its dates, unless it belongs to another address. A line '# address=HOST' before a certificate ties it to that BMC. The default is the host's trust store (/etc/ssl/certs).</shortdesc>
     </parameter>
     <parameter name="port_as_ip" unique="0" required="0">
       <getopt mixed="--port-as-ip"/>

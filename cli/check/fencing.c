@@ -281,6 +281,13 @@ static void probe_and_report(const char *local_node, const struct plug_mapping *
 
 	if (result == FENCE_PROBE_NO_ERROR || !report)
 		return;
+	if (result == FENCE_PROBE_WARNING) {
+		report->current_rule = "fence-device-warning";
+		findings_add(report, "fence device %s: %s", mapping->device->id.data, error.data);
+		findings_add_fix(report, "quorate check   # on %s, after the correction",
+				 local_node);
+		return;
+	}
 	report->current_rule = rule;
 	findings_add(report, "%s %s fence %s with the device %s: %s", local_node,
 		     is_proven ? "cannot" : "may be unable to", mapping->node,

@@ -8,9 +8,10 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/line.h"
+#include "base/text.h"
 #include "cib/program.h"
 #include "command/memory.h"
+#include "fence/fence.h"
 #include "fence/fence_input.h"
 #include "fence/fence_map.h"
 #include "host/proc.h"
@@ -119,6 +120,17 @@ static bool may_need_more_time(const char *error)
 	return strcasestr(error, "timed out") && !strstr(error, "connect to server");
 }
 
+static enum fence_probe_result read_warning(const char *output, struct buf *text)
+{
+	const char *warning = skip_prefix(output, FENCE_WARNING_PREFIX) ?:
+				      text_after(output, "\n" FENCE_WARNING_PREFIX);
+
+	if (!warning)
+		return FENCE_PROBE_NO_ERROR;
+	buf_add(text, warning, strcspn(warning, "\n"));
+	return FENCE_PROBE_WARNING;
+}
+
 enum fence_probe_result fence_probe_run(const struct plug_mapping *mapping,
 					const struct deadline *deadline, struct buf *error)
 {
@@ -143,8 +155,10 @@ enum fence_probe_result fence_probe_run(const struct plug_mapping *mapping,
 		buf_addf(error, "%s is not installed", path);
 		return FENCE_PROBE_FAILED;
 	}
-	if (spawn_run_with_options(&options, &limit, &output, &status) || !status)
+	if (spawn_run_with_options(&options, &limit, &output, &status))
 		return FENCE_PROBE_NO_ERROR;
+	if (!status)
+		return read_warning(output.data, error);
 	/* Warnings precede the error. */
 	last_line = output.length ? memrchr(output.data, '\n', output.length - 1) : NULL;
 	last_line = last_line ? last_line + 1 : output.data;

@@ -11,13 +11,14 @@ struct plug_mapping;
 
 enum fence_probe_result {
 	FENCE_PROBE_NO_ERROR,
-	FENCE_PROBE_FAILED, /* as it would under Pacemaker */
+	FENCE_PROBE_WARNING, /* succeeded, with a doubt */
+	FENCE_PROBE_FAILED,  /* as it would under Pacemaker */
 	FENCE_PROBE_INCONCLUSIVE, /* failed, but Pacemaker may allow more time, or have another environment */
 };
 
 /*
- * Runs the agent's monitor for one node's machine, in the environment of the local fencer. If it fails, its error
- * is appended. Nothing is tested unless the agent is one of Quorate's, the user is root, and the CIB contains all
+ * Runs the agent's monitor for one node's machine, in the environment of the local fencer. Its error, or else its
+ * first warning, is appended. Nothing is tested unless the agent is one of Quorate's, the user is root, and the CIB contains all
  * parameters.
  */
 enum fence_probe_result fence_probe_run(const struct plug_mapping *mapping,

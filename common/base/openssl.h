@@ -68,6 +68,15 @@ struct fault;
 	FUNCTION(X509_cmp)                                                                         \
 	FUNCTION(X509_STORE_CTX_get0_cert)                                                         \
 	FUNCTION(X509_STORE_CTX_set_error)                                                         \
+	FUNCTION(X509_verify_cert)                                                                 \
+	FUNCTION(X509_get_subject_name)                                                            \
+	FUNCTION(X509_NAME_get_text_by_NID)                                                        \
+	FUNCTION(X509_get_ext_d2i)                                                                 \
+	FUNCTION(GENERAL_NAMES_free)                                                               \
+	FUNCTION(OPENSSL_sk_num)                                                                   \
+	FUNCTION(OPENSSL_sk_value)                                                                 \
+	FUNCTION(ASN1_STRING_get0_data)                                                            \
+	FUNCTION(ASN1_STRING_length)                                                               \
 	FUNCTION(X509_free)                                                                        \
 	FUNCTION(ASN1_TIME_to_tm)                                                                  \
 	FUNCTION(X509_get0_notBefore)                                                              \

@@ -27,6 +27,7 @@ struct param;
 
 #define PENDING_POWER_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
 #define FENCE_UNFENCEABLE_SUFFIX "-unfenceable"
+#define FENCE_WARNING_PREFIX "warning: "
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
 enum fence_exit_code {
@@ -186,6 +187,9 @@ int fence_run_action(struct fence *fence);
 
 /* Writes a line to the verbose output and to debug_file. Never pass it a secret. */
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* Prints a monitor's doubt that does not prevent fencing. Pacemaker logs it, and `quorate check` shows it as advice. */
+void fence_warn(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /*
  * Traces a request; data is the struct fence. The first failure_logs_left failures also go to the log,

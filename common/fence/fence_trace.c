@@ -51,6 +51,19 @@ void fence_trace(const struct fence *fence, const char *format, ...)
 		trace_append(c->debug_file, fence->log.tag, text);
 }
 
+void fence_warn(const struct fence *fence, const char *format, ...)
+{
+	char text[TRACE_LINE_MAX];
+	va_list args;
+
+	va_start(args, format);
+	(void)vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	line_sanitize(text);
+	if (!fence_config(fence)->quiet)
+		(void)fprintf(stderr, FENCE_WARNING_PREFIX "%s\n", text);
+}
+
 void fence_publish_error(const struct fence *fence, const char *error)
 {
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);

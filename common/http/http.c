@@ -18,6 +18,7 @@
 #include "base/fault.h"
 #include "base/hash.h"
 #include "base/library.h"
+#include "base/line.h"
 #include "base/num.h"
 #include "base/openssl.h"
 #include "http/pin.h"
@@ -64,11 +65,11 @@ struct transfer {
 	bool is_write;
 	bool other_attempt_answered; /* so this one is only left to finish */
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
-	long long socket_requested_at_ms;	/* 0 until its name lookup has ended */
-	bool has_started_handshake;		/* so the server has accepted the connection */
-	struct certificate_pins *required_pins; /* or NULL */
+	long long socket_requested_at_ms; /* 0 until its name lookup has ended */
+	bool has_started_handshake;	  /* so the server has accepted the connection */
+	void (*apply_pins)(struct certificate_pins *pins, SSL_CTX *context); /* or NULL */
 	/* See on_open_socket(). */
-	const struct http_session *session;
+	struct http_session *session;
 	uint64_t address_hashes[2]; /* of the last IPv4 and IPv6 address that it has tried */
 	bool skips_silent_addresses, has_skipped_address;
 	bool is_finished;
@@ -136,6 +137,7 @@ int http_open(const struct http_options *options, struct fault *fault,
 	if (!http)
 		return fault_no_memory(fault);
 	http->proxy = PROXY_INIT;
+	http->pins = CERTIFICATE_PINS_INIT;
 	r = proxy_parse(&http->proxy, options->proxy, options->proxy_password_file, fault);
 	if (!r)
 		r = http_load_libcurl(http, fault);
@@ -148,7 +150,9 @@ int http_open(const struct http_options *options, struct fault *fault,
 	/* From 8.20, libcurl would wait for name lookups in http_close(). Older releases reject the option. */
 	(void)http->libcurl.multi_setopt(http->curl_multi, MULTI_OPTION_QUICK_EXIT, 1L);
 	http->ca_bundle_path = options->ca_file;
-	if (!options->ca_file && !ca_directory_has_public_cas())
+	if (options->ca_file)
+		pins_read(&http->pins, options->ca_file);
+	else if (!ca_directory_has_public_cas())
 		(void)http_add_system_ca_bundle(http);
 	*ret_http = TAKE_PTR(http);
 	return 0;
@@ -196,6 +200,7 @@ void http_close(struct http_session **session)
 	if (http->curl_multi && !http->has_leaked_transfer)
 		(void)http->libcurl.multi_cleanup(http->curl_multi);
 	proxy_release(&http->proxy);
+	pins_release(&http->pins);
 	free(http);
 }
 
@@ -425,6 +430,8 @@ static curl_socket_t on_open_socket(void *data, curlsocktype purpose, struct cur
 		return CURL_SOCKET_BAD;
 	}
 	t->address_hashes[address->family == AF_INET6] = hash;
+	if (!t->session->proxy.url.length)
+		pins_note_address(&t->session->pins, &address->addr);
 	return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
@@ -446,13 +453,20 @@ static void make_dns_cleanup_nonblocking(struct http_session *http, struct trans
 	(void)http->libcurl.easy_setopt(t->curl_handle, CURLOPT_RESOLVER_START_DATA, t);
 }
 
+static bool http_can_use_pins(struct http_session *http)
+{
+	return http->options.ca_file && !http->options.insecure &&
+	       pins_load_openssl(&http->pins,
+				 http->libcurl.version_info(CURLVERSION_NOW)->ssl_version);
+}
+
 static CURLcode on_tls_context(CURL *easy, void *context, void *transfer)
 {
 	struct transfer *t = transfer;
 
 	t->has_started_handshake = true;
-	if (t->required_pins)
-		pins_require(t->required_pins, context);
+	if (t->apply_pins)
+		t->apply_pins(&t->session->pins, context);
 	return CURLE_OK;
 }
 
@@ -462,10 +476,15 @@ static void http_watch_handshake(struct http_session *http, struct transfer *t)
 	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
 	CURL *easy = t->curl_handle;
 
-	t->required_pins = http->uses_pins ? &http->pins : NULL;
+	if (http->uses_pins)
+		t->apply_pins = pins_require;
+	else if (pins_have_ties(&http->pins) && http_can_use_pins(http))
+		t->apply_pins = pins_enforce_ties;
+	if (!t->apply_pins && !http->options.on_connection_failure)
+		return;
 	if (setopt(easy, CURLOPT_SSL_CTX_DATA, t) == CURLE_OK &&
-	    setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context) == CURLE_OK &&
-	    t->required_pins && setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L) == CURLE_OK)
+	    setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context) == CURLE_OK && http->uses_pins &&
+	    setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L) == CURLE_OK)
 		(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
@@ -498,8 +517,8 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 	(void)setopt(easy, CURLOPT_USERAGENT, "quorate");
 	(void)setopt(easy, CURLOPT_SSL_VERIFYPEER, o->insecure ? 0L : 1L);
 	(void)setopt(easy, CURLOPT_SSL_VERIFYHOST, o->insecure ? 0L : 2L);
-	if (http->uses_pins || o->on_connection_failure)
-		http_watch_handshake(http, t);
+	pins_expect_server(&http->pins, request->url);
+	http_watch_handshake(http, t);
 	(void)setopt(easy, CURLOPT_CAINFO, http->ca_bundle_path);
 	(void)setopt(easy, CURLOPT_CAPATH, o->ca_file ? NULL : HTTP_CA_DIRECTORY);
 	/* Without TLS, a proxy would see the credentials. */
@@ -747,22 +766,27 @@ static int http_attempt_with_pins(struct http_session *http, const struct http_r
 				  const struct deadline *deadline, bool repeated,
 				  struct transfer **ret_ended)
 {
-	char name_error[CURL_ERROR_SIZE];
+	char chain_error[CURL_ERROR_SIZE];
 	int r = http_attempt(http, request, deadline, repeated, ret_ended);
 
-	if (r || !is_untrusted(*ret_ended) || !http->options.ca_file ||
-	    !pins_open(&http->pins, http->options.ca_file,
-		       http->libcurl.version_info(CURLVERSION_NOW)->ssl_version))
+	if (r || !is_untrusted(*ret_ended) || !http_can_use_pins(http))
 		return r;
-	memcpy(name_error, (*ret_ended)->error_text, sizeof(name_error));
+	memcpy(chain_error, (*ret_ended)->error_text, sizeof(chain_error));
 	http_drop_transfer(http, *ret_ended);
 	http->uses_pins = !http->uses_pins;
 	r = http_attempt(http, request, deadline, repeated, ret_ended);
-	if (!r && is_untrusted(*ret_ended) && http->uses_pins) {
-		memcpy((*ret_ended)->error_text, name_error, sizeof(name_error));
-		http->uses_pins = false;
-	}
-	return r;
+	if (r || !is_untrusted(*ret_ended))
+		return r;
+	if (!http->uses_pins)
+		memcpy(chain_error, (*ret_ended)->error_text, sizeof(chain_error));
+	http->uses_pins = false;
+	if (*http->pins.refusal)
+		(void)STR_CONCAT((*ret_ended)->error_text, http->pins.refusal);
+	else
+		(void)STR_CONCAT(
+			(*ret_ended)->error_text,
+			"ca_file does not contain or verify the certificate: ", chain_error);
+	return 0;
 }
 
 /*
@@ -843,6 +867,11 @@ bool http_await_open_changes(struct http_session *http, const struct deadline *d
 		(void)http_poll_transfers(http, 0, NULL);
 	}
 	return true;
+}
+
+bool http_pin_is_ambiguous(const struct http_session *http)
+{
+	return http->pins.is_ambiguous;
 }
 
 long long http_latency_ms(const struct http_session *http)

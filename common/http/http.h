@@ -95,6 +95,9 @@ void http_response_release(struct http_response *response);
  */
 bool http_await_open_changes(struct http_session *http, const struct deadline *deadline);
 
+/* Returns whether the server was trusted by a pin that does not distinguish it from others in ca_file. */
+bool http_pin_is_ambiguous(const struct http_session *http);
+
 /* Returns how many milliseconds the last response took; 0 if there was none, or if http is NULL. */
 long long http_latency_ms(const struct http_session *http);
 

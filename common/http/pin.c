@@ -4,51 +4,391 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/fault.h"
+#include "base/file.h"
+#include "base/num.h"
+#include "base/text.h"
 
-bool pins_open(struct certificate_pins *pins, const char *path, const char *curl_tls_version)
+#define PIN_FILE_MAX (16U << 20) /* bytes */
+#define TIE_PREFIX "# address="
+/* The usual sizes of a management network. */
+#define IPV4_NETWORK_BITS 24
+#define IPV6_NETWORK_BITS 64
+
+/* The names of a certificate that could be those of another server. Each is "" if there is none. */
+struct foreign_names {
+	char address[PIN_HOST_MAX];
+	char nearby_address[PIN_HOST_MAX]; /* in the server's network */
+	char sibling_host[PIN_HOST_MAX];   /* a host name in the server's domain */
+};
+
+/* What the file says about the presented certificate, and about the server. */
+struct evidence {
+	bool is_pinned, is_tied_to_server;
+	char tied_elsewhere[PIN_HOST_MAX]; /* another address to which it is tied, or "" */
+	bool names_host, names_address;	   /* of the server */
+	struct foreign_names foreign;
+
+	/* These concern the file's other certificates. */
+	bool other_is_tied_to_server, other_is_untied;
+	bool other_names_host, other_names_address, other_lacks_nearby_address;
+};
+
+void pins_read(struct certificate_pins *pins, const char *path)
+{
+	if (file_read(path, PIN_FILE_MAX, &pins->file))
+		buf_clear(&pins->file);
+}
+
+void pins_release(struct certificate_pins *pins)
+{
+	buf_release(&pins->file);
+}
+
+bool pins_have_ties(const struct certificate_pins *pins)
+{
+	return strstr(pins->file.data, TIE_PREFIX);
+}
+
+bool pins_load_openssl(struct certificate_pins *pins, const char *curl_tls_version)
 {
 	struct fault ignored = FAULT_INIT;
 	char expected[32];
 
 	(void)snprintf(expected, sizeof(expected), "OpenSSL/%d.", OPENSSL_VERSION_MAJOR);
-	pins->path = path;
-	return curl_tls_version && !strncmp(curl_tls_version, expected, strlen(expected)) &&
+	return curl_tls_version && starts_with(curl_tls_version, expected) &&
 	       !openssl_load_tls(&ignored, &pins->tls) &&
 	       !openssl_load_crypto(&ignored, &pins->crypto);
 }
 
-static bool is_pinned(const struct certificate_pins *pins, const X509 *presented)
+/* Parses "HOST", "HOST:PORT", "[IPV6]", "[IPV6]:PORT" or "IPV6". The zone of an IPv6 address is dropped. */
+static struct pinned_server parse_server(const char *text)
 {
-	FILE *file = fopen(pins->path, "re");
-	bool found = false;
+	const char *colon = strrchr(text, ':'), *bracket = strchr(text, ']');
+	const bool has_port = colon && (bracket ? colon > bracket : colon == strchr(text, ':'));
+	const char *host = text + (*text == '[');
+	struct pinned_server server = {.port = 0};
+	struct inet address;
+	long long port;
+
+	(void)snprintf(server.host, sizeof(server.host), "%.*s",
+		       (int)strcspn(host, has_port && !bracket ? ":" : "]%"), host);
+	if (has_port && !num_parse(colon + 1, 1, 65535, &port))
+		server.port = (int)port;
+	if (!inet_parse(server.host, &address)) {
+		server.addresses[address.family == AF_INET6] = address;
+		(void)inet_text(&address, server.host);
+	}
+	return server;
+}
+
+void pins_expect_server(struct certificate_pins *pins, const char *url)
+{
+	const char *authority = text_after(url, "://") ?: url;
+	char text[PIN_HOST_MAX];
+	struct pinned_server server;
+
+	(void)snprintf(text, sizeof(text), "%.*s", (int)strcspn(authority, "/?"), authority);
+	server = parse_server(text);
+	if (strcmp(server.host, pins->server.host) != 0 || server.port != pins->server.port)
+		pins->server = server;
+}
+
+void pins_note_address(struct certificate_pins *pins, const struct sockaddr *address)
+{
+	struct inet inet;
+
+	if (inet_from_sockaddr(address, &inet))
+		pins->server.addresses[inet.family == AF_INET6] = inet;
+}
+
+static bool names_contain_address_of(const char *names, const struct pinned_server *server)
+{
+	char text[INET_TEXT_MAX];
+
+	for (size_t i = 0; i < ARRAY_SIZE(server->addresses); i++)
+		if (server->addresses[i].family &&
+		    word_is_in(inet_text_no_prefix(&server->addresses[i], text), names))
+			return true;
+	return false;
+}
+
+static bool tie_matches(const char *tie, const struct pinned_server *server)
+{
+	const struct pinned_server tied = parse_server(tie);
+
+	return (!tied.port || tied.port == server->port) &&
+	       (!strcasecmp(tied.host, server->host) ||
+		names_contain_address_of(tied.host, server));
+}
+
+/* Copies the last tie in the text that ends with a certificate, or "". */
+static void find_tie(const char *text, const char *end, char tie[PIN_HOST_MAX])
+{
+	*tie = '\0';
+	while ((text = memmem(text, (size_t)(end - text), TIE_PREFIX, strlen(TIE_PREFIX)))) {
+		text += strlen(TIE_PREFIX);
+		(void)snprintf(tie, PIN_HOST_MAX, "%.*s", (int)strcspn(text, " \t\r\n"), text);
+	}
+}
+
+/* Appends a name unless it is a wildcard, or free text such as a product's name. */
+static void add_name(struct buf *names, const char *name, int length)
+{
+	char text[PIN_HOST_MAX];
+	struct inet address;
+
+	(void)snprintf(text, sizeof(text), "%.*s", length, name);
+	if (!inet_parse(text, &address))
+		(void)inet_text_no_prefix(&address, text);
+	if (!strpbrk(text, " *"))
+		buf_addf(names, "%s ", text);
+}
+
+static void add_alternative_name(const struct libcrypto_api *crypto, const GENERAL_NAME *name,
+				 struct buf *names)
+{
+	const unsigned char *bytes;
+	char text[INET_TEXT_MAX];
+	int length;
+
+	if (name->type != GEN_DNS && name->type != GEN_IPADD)
+		return;
+	bytes = crypto->ASN1_STRING_get0_data(name->d.ia5);
+	length = crypto->ASN1_STRING_length(name->d.ia5);
+	if (name->type == GEN_DNS) {
+		add_name(names, (const char *)bytes, length);
+	} else if (length == 4 || length == 16) {
+		const struct inet address =
+			inet_from_bytes(length == 4 ? AF_INET : AF_INET6, bytes);
+
+		buf_addf(names, "%s ", inet_text_no_prefix(&address, text));
+	}
+}
+
+/* Appends the alternative names and the common name, separated by spaces. */
+static void read_names(const struct libcrypto_api *crypto, const X509 *certificate,
+		       struct buf *names)
+{
+	GENERAL_NAMES *list =
+		crypto->X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)list;
+	char common_name[PIN_HOST_MAX];
+	const int length =
+		crypto->X509_NAME_get_text_by_NID(crypto->X509_get_subject_name(certificate),
+						  NID_commonName, common_name, sizeof(common_name));
+
+	for (int i = 0; i < crypto->OPENSSL_sk_num(stack); i++)
+		add_alternative_name(crypto, crypto->OPENSSL_sk_value(stack, i), names);
+	crypto->GENERAL_NAMES_free(list);
+	if (length > 0)
+		add_name(names, common_name, length);
+}
+
+static bool is_in_network_of(const struct inet *address, const struct pinned_server *server)
+{
+	const bool is_ipv6 = address->family == AF_INET6;
+
+	return inet_in_net(address, &server->addresses[is_ipv6],
+			   is_ipv6 ? IPV6_NETWORK_BITS : IPV4_NETWORK_BITS);
+}
+
+/* Returns whether a BMC can have the address without the site having assigned it. */
+static bool is_factory_address(const struct inet *address, const struct pinned_server *server)
+{
+	char text[INET_TEXT_MAX];
+
+	(void)inet_text_no_prefix(address, text);
+	if (inet_is_loopback(address))
+		return !is_in_network_of(address, server);
+	/* The last two are the defaults of Dell and Lenovo. */
+	return word_is_in(text, "0.0.0.0 :: 192.168.0.120 192.168.70.125") ||
+	       starts_with(text, "169.254.") || inet_is_ipv6_link_local(address);
+}
+
+/* Returns up to the last two labels after the first: ".example.com" for "bmc.n1.example.com", "" for "bmc". */
+static const char *domain_of(const char *host)
+{
+	const char *last = strrchr(host, '.');
+
+	return last ? memrchr(host, '.', (size_t)(last - host)) ?: last : "";
+}
+
+static bool is_sibling_host(const char *name, const struct pinned_server *server)
+{
+	struct inet address;
+
+	return inet_parse(server->host, &address) && !starts_with(name, "localhost") &&
+	       !strcasecmp(domain_of(name), domain_of(server->host));
+}
+
+static void collect_foreign_names(const char *names, const struct pinned_server *server,
+				  struct foreign_names *foreign)
+{
+	const bool knows_address = server->addresses[0].family || server->addresses[1].family;
+
+	for (const char *next = names; *next; next += strspn(next, " ")) {
+		const size_t length = strcspn(next, " ");
+		char name[PIN_HOST_MAX];
+		struct inet address;
+
+		(void)snprintf(name, sizeof(name), "%.*s", (int)length, next);
+		next += length;
+		if (inet_parse(name, &address)) {
+			if (is_sibling_host(name, server))
+				(void)STR_CONCAT(foreign->sibling_host, name);
+		} else if (knows_address && !is_factory_address(&address, server)) {
+			(void)STR_CONCAT(foreign->address, name);
+			if (is_in_network_of(&address, server))
+				(void)STR_CONCAT(foreign->nearby_address, name);
+		}
+	}
+}
+
+static void note_own_entry(const struct pinned_server *server, const char *tie,
+			   struct evidence *evidence)
+{
+	evidence->is_pinned = true;
+	if (*tie && tie_matches(tie, server))
+		evidence->is_tied_to_server = true;
+	else if (*tie)
+		(void)STR_CONCAT(evidence->tied_elsewhere, tie);
+}
+
+static void note_other_entry(const struct certificate_pins *pins, const X509 *other,
+			     const char *tie, struct evidence *evidence)
+{
+	AUTO_BUF struct buf names = BUF_INIT;
+
+	if (*tie) {
+		evidence->other_is_tied_to_server |= tie_matches(tie, &pins->server);
+		return;
+	}
+	read_names(&pins->crypto, other, &names);
+	evidence->other_is_untied = true;
+	evidence->other_names_host |= word_is_in_nocase(pins->server.host, names.data);
+	evidence->other_names_address |= names_contain_address_of(names.data, &pins->server);
+	evidence->other_lacks_nearby_address |=
+		!word_is_in(evidence->foreign.nearby_address, names.data);
+}
+
+static void gather_evidence(const struct certificate_pins *pins, const X509 *presented,
+			    struct evidence *evidence)
+{
+	FILE *file = fmemopen(pins->file.data, pins->file.length, "r");
+	const char *entry = pins->file.data;
+	AUTO_BUF struct buf names = BUF_INIT;
 	X509 *pinned;
 
 	if (!file)
-		return false;
-	while (!found && (pinned = pins->crypto.PEM_read_X509(file, NULL, NULL, NULL))) {
-		found = !pins->crypto.X509_cmp(pinned, presented);
+		return;
+	read_names(&pins->crypto, presented, &names);
+	evidence->names_host = word_is_in_nocase(pins->server.host, names.data);
+	evidence->names_address = names_contain_address_of(names.data, &pins->server);
+	collect_foreign_names(names.data, &pins->server, &evidence->foreign);
+	while ((pinned = pins->crypto.PEM_read_X509(file, NULL, NULL, NULL))) {
+		const char *end = pins->file.data + ftell(file);
+		char tie[PIN_HOST_MAX];
+
+		find_tie(entry, end, tie);
+		entry = end;
+		if (pins->crypto.X509_cmp(pinned, presented))
+			note_other_entry(pins, pinned, tie, evidence);
+		else
+			note_own_entry(&pins->server, tie, evidence);
 		pins->crypto.X509_free(pinned);
 	}
 	(void)fclose(file);
 	pins->crypto.ERR_clear_error(); /* the end of the file counts as an error */
-	return found;
+}
+
+/*
+ * Returns the name that shows an untied certificate to be another server's, or "". A name alone does not, since
+ * factory certificates have arbitrary ones. Another certificate must name this server, or the name must be an
+ * address in this server's network that distinguishes the certificate from others.
+ */
+static const char *find_foreign_name(const struct evidence *evidence)
+{
+	if (evidence->names_host)
+		return "";
+	if (evidence->other_names_host && *evidence->foreign.sibling_host)
+		return evidence->foreign.sibling_host;
+	if (evidence->names_address)
+		return "";
+	if (evidence->other_names_host || evidence->other_names_address)
+		return evidence->foreign.address;
+	return evidence->other_lacks_nearby_address ? evidence->foreign.nearby_address : "";
+}
+
+/* Sets the results in `pins`, and returns whether the certificate is the server's pin. */
+static bool accept_as_pin(struct certificate_pins *pins, const struct evidence *evidence)
+{
+	const char *owner = *evidence->tied_elsewhere ? evidence->tied_elsewhere :
+							find_foreign_name(evidence);
+
+	*pins->refusal = '\0';
+	pins->is_ambiguous = false;
+	if (!evidence->is_pinned || evidence->is_tied_to_server)
+		return evidence->is_pinned;
+	if (*owner) {
+		(void)snprintf(
+			pins->refusal, sizeof(pins->refusal),
+			"the certificate belongs to %.60s, so another machine may be answering; correct the address or ca_file",
+			owner);
+		return false;
+	}
+	if (evidence->other_is_tied_to_server) {
+		(void)STR_CONCAT(
+			pins->refusal,
+			"ca_file ties a different certificate to this address, so another machine may be answering; correct the address or ca_file");
+		return false;
+	}
+	pins->is_ambiguous = evidence->other_is_untied && !evidence->names_host &&
+			     !evidence->names_address;
+	return true;
+}
+
+static struct evidence examine_presented(const struct certificate_pins *pins, X509_STORE_CTX *store)
+{
+	const X509 *presented = pins->crypto.X509_STORE_CTX_get0_cert(store);
+	struct evidence evidence = {.is_pinned = false};
+
+	if (presented)
+		gather_evidence(pins, presented, &evidence);
+	return evidence;
 }
 
 /* The handshake itself proves that the server holds the certificate's key. */
-static int on_verify_certificate(X509_STORE_CTX *store, void *data)
+static int on_verify_pin(X509_STORE_CTX *store, void *data)
 {
-	const struct certificate_pins *pins = data;
-	const X509 *presented = pins->crypto.X509_STORE_CTX_get0_cert(store);
-	const bool accepted = presented && is_pinned(pins, presented);
+	struct certificate_pins *pins = data;
+	const struct evidence evidence = examine_presented(pins, store);
+	const bool accepted = accept_as_pin(pins, &evidence);
 
 	pins->crypto.X509_STORE_CTX_set_error(store,
 					      accepted ? X509_V_OK : X509_V_ERR_CERT_UNTRUSTED);
 	return accepted;
 }
 
+static int on_verify_chain(X509_STORE_CTX *store, void *data)
+{
+	const struct certificate_pins *pins = data;
+	const struct evidence evidence = examine_presented(pins, store);
+
+	if (evidence.is_tied_to_server || !*evidence.tied_elsewhere)
+		return pins->crypto.X509_verify_cert(store) > 0;
+	pins->crypto.X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_UNTRUSTED);
+	return 0;
+}
+
 void pins_require(struct certificate_pins *pins, SSL_CTX *context)
 {
-	pins->tls.SSL_CTX_set_cert_verify_callback(context, on_verify_certificate, pins);
+	pins->tls.SSL_CTX_set_cert_verify_callback(context, on_verify_pin, pins);
+}
+
+void pins_enforce_ties(struct certificate_pins *pins, SSL_CTX *context)
+{
+	pins->tls.SSL_CTX_set_cert_verify_callback(context, on_verify_chain, pins);
 }

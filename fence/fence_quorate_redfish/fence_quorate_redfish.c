@@ -9,6 +9,7 @@
 #include "base/buf.h"
 #include "fence_quorate_redfish/bmc.h"
 #include "fence_quorate_redfish/config.h"
+#include "http/http.h"
 #include "ocf/agent.h"
 
 #define SESSION_BMCS_MAX 32
@@ -134,7 +135,14 @@ static int session_check_power_off(struct fence *fence, const char *plug)
 	struct bmc *bmc = NULL;
 	const int r = session_get_bmc(fence, plug, &bmc);
 
-	return r ? r : bmc_check_power_off(bmc, &fence->fault);
+	if (r)
+		return r;
+	if (http_pin_is_ambiguous(bmc->connection.http))
+		fence_warn(
+			fence,
+			"ca_file cannot tell the BMC at %.60s from others, so a wrong address could power off another machine; put the line '# address=%.60s' before its certificate",
+			bmc->host, bmc->host);
+	return bmc_check_power_off(bmc, &fence->fault);
 }
 
 static int session_check_access(struct fence *fence)

@@ -82,8 +82,9 @@ const struct param redfish_params[] = {
 		CONFIG_PARAM(PARAM_PATH, ca_file),
 		.brief = "CA certificates for verifying the BMC",
 		.help = "A PEM file of authorities, or of the BMCs' own certificates. A certificate that is "
-			"itself in the file is trusted whatever its names and dates. The default is "
-			"the host's trust store (/etc/ssl/certs).",
+			"itself in the file is trusted whatever its dates, unless it belongs to another "
+			"address. A line '# address=HOST' before a certificate ties it to that BMC. "
+			"The default is the host's trust store (/etc/ssl/certs).",
 	},
 	{
 		CONFIG_PARAM(PARAM_BOOLEAN, port_as_ip),
