@@ -248,7 +248,7 @@ static void rule_fence_host_map_invalid(const struct check_input *input, struct 
 	}
 }
 
-/* Other rules report a device that is not running. Parameters with rules or references are not evaluated. */
+/* Other rules report a device that is stopped without a failure. Parameters with rules or references are not evaluated. */
 static bool local_node_would_use(const struct check_input *input,
 				 const struct plug_mapping *mapping)
 {
@@ -266,15 +266,17 @@ static bool local_node_would_use(const struct check_input *input,
 			if (xml_get_attr(pair, "id-ref"))
 				return false;
 	}
-	return resource_is_serving(state_find_resource(state, device->id)) &&
+	return (resource_is_serving(state_find_resource(state, device->id)) ||
+		state_last_failure(state, device->id, NULL)) &&
 	       !find_fence_device_ban(state, device, input->local_node);
 }
 
-static void probe_and_report(const char *local_node, const struct plug_mapping *mapping,
-			     const struct deadline *deadline, struct findings *findings)
+static void probe_and_report(const char *local_node, const struct fence_map *map,
+			     const struct plug_mapping *mapping, const struct deadline *deadline,
+			     struct findings *findings)
 {
 	AUTO_BUF struct buf error = BUF_INIT;
-	const enum fence_probe_result result = fence_probe_run(mapping, deadline, &error);
+	const enum fence_probe_result result = fence_probe_run(map, mapping, deadline, &error);
 	const bool is_proven = result == FENCE_PROBE_FAILED;
 	const char *rule = findings->current_rule;
 	struct findings *report = is_proven ? findings : findings->advice;
@@ -309,7 +311,8 @@ static void rule_fence_device_unusable(const struct check_input *input, struct f
 	(void)read_fence_host_maps(&input->cib, &map, NULL);
 	for (size_t i = 0; i < map.mapping_count && !deadline_passed(&limit); i++) {
 		if (local_node_would_use(input, &map.mappings[i]))
-			probe_and_report(input->local_node, &map.mappings[i], &limit, findings);
+			probe_and_report(input->local_node, &map, &map.mappings[i], &limit,
+					 findings);
 	}
 }
 

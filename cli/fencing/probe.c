@@ -34,7 +34,8 @@ static bool is_quorate_agent(const char *type)
 }
 
 /* Appends the agent's input. Returns false if a value is kept outside the CIB, or does not fit on a line. */
-static bool format_input(const struct plug_mapping *mapping, struct buf *input)
+static bool format_input(const struct fence_map *map, const struct plug_mapping *mapping,
+			 struct buf *input)
 {
 	const struct buf *params = &mapping->device->params;
 
@@ -49,17 +50,20 @@ static bool format_input(const struct plug_mapping *mapping, struct buf *input)
 			return false;
 		buf_addf(input, "%s=%s\n", name, value);
 	}
+	/* Outside Pacemaker, a monitor assumes that the node is rebooted. The last value counts. */
+	if (fence_device_param(mapping->device, "method") && !fence_mapping_reboots(map, mapping))
+		buf_adds(input, "method=onoff\n");
 	buf_addf(input, "plug=%s\naction=monitor\n", mapping->plug);
 	return !strchr(mapping->plug, '\n');
 }
 
 /* Returns a descriptor from which the input can be read, or -1. */
-static int open_input(const struct plug_mapping *mapping)
+static int open_input(const struct fence_map *map, const struct plug_mapping *mapping)
 {
 	AUTO_BUF struct buf input = BUF_INIT;
 	char path[TEMP_FILE_PATH_MAX];
-	AUTO_CLOSE int fd = format_input(mapping, &input) ? temp_file_create(&input, NULL, path) :
-							    -1;
+	AUTO_CLOSE int fd =
+		format_input(map, mapping, &input) ? temp_file_create(&input, NULL, path) : -1;
 
 	explicit_bzero(input.data, input.length);
 	return fd < 0 || lseek(fd, 0, SEEK_SET) < 0 ? -1 : TAKE_FD(fd);
@@ -131,12 +135,13 @@ static enum fence_probe_result read_warning(const char *output, struct buf *text
 	return FENCE_PROBE_WARNING;
 }
 
-enum fence_probe_result fence_probe_run(const struct plug_mapping *mapping,
+enum fence_probe_result fence_probe_run(const struct fence_map *map,
+					const struct plug_mapping *mapping,
 					const struct deadline *deadline, struct buf *error)
 {
 	const struct deadline limit = deadline_capped(deadline, PROBE_TIMEOUT_MS);
 	const char *type = mapping->device->type.data, *last_line;
-	AUTO_CLOSE int input = !geteuid() && is_quorate_agent(type) ? open_input(mapping) : -1;
+	AUTO_CLOSE int input = !geteuid() && is_quorate_agent(type) ? open_input(map, mapping) : -1;
 	AUTO_BUF struct buf output = BUF_INIT, environment = BUF_INIT;
 	AUTO_FREE const char **envp = input < 0 ? NULL : load_fencer_environment(&environment);
 	char path[64];

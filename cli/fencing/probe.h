@@ -7,6 +7,7 @@
 
 struct buf;
 struct deadline;
+struct fence_map;
 struct plug_mapping;
 
 enum fence_probe_result {
@@ -21,5 +22,6 @@ enum fence_probe_result {
  * first warning, is appended. Nothing is tested unless the agent is one of Quorate's, the user is root, and the CIB contains all
  * parameters.
  */
-enum fence_probe_result fence_probe_run(const struct plug_mapping *mapping,
+enum fence_probe_result fence_probe_run(const struct fence_map *map,
+					const struct plug_mapping *mapping,
 					const struct deadline *deadline, struct buf *error);

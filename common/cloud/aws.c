@@ -222,7 +222,7 @@ static bool aws_has_instance_store(const json_t *instance)
 }
 
 /* A dry run ends with the error DryRunOperation if the request is permitted. */
-static const char *aws_find_missing_permission(struct cloud *cloud)
+static const char *aws_find_missing_permission(struct cloud *cloud, bool for_reset)
 {
 	static const struct cloud_request dry_run = {
 		"POST", .path = "/",

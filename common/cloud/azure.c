@@ -514,7 +514,7 @@ static const struct cloud_address_api azure_floating_api = {
 };
 
 /* A list that has another page, or lacks the permission that was just used, is incomplete. */
-static const char *azure_find_missing_permission(struct cloud *cloud)
+static const char *azure_find_missing_permission(struct cloud *cloud, bool for_reset)
 {
 	static const struct cloud_request request = {
 		"GET",

@@ -719,15 +719,16 @@ static const struct cloud_address_api gcp_floating_api = {
 };
 
 /* The response lists the granted ones of the given permissions. That for reading shows that it is complete. */
-static const char *gcp_find_missing_permission(struct cloud *cloud)
+static const char *gcp_find_missing_permission(struct cloud *cloud, bool for_reset)
 {
 	static const struct cloud_request request = {
 		"POST",
 		.path = INSTANCE_PATH "/testIamPermissions",
-		.body = "{\"permissions\":[\"compute.instances.get\",\"compute.instances.stop\"]}",
+		.body = "{\"permissions\":[\"compute.instances.get\",\"compute.instances.stop\",\"compute.instances.reset\"]}",
 		.body_is_literal = true,
 		.changes_nothing = true,
 		.ok_statuses = {200, 403}};
+	const char *needed = for_reset ? "compute.instances.reset" : "compute.instances.stop";
 	struct fault ignored = FAULT_INIT;
 	AUTO_JSON json_t *response = NULL;
 	const json_t *granted;
@@ -735,8 +736,8 @@ static const char *gcp_find_missing_permission(struct cloud *cloud)
 	(void)api_request(cloud, &request, &ignored, &response);
 	granted = json_at(response, "permissions");
 	return json_array_contains_text(granted, "compute.instances.get") &&
-			       !json_array_contains_text(granted, "compute.instances.stop") ?
-		       "compute.instances.stop" :
+			       !json_array_contains_text(granted, needed) ?
+		       needed :
 		       NULL;
 }
 

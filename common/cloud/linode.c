@@ -41,7 +41,7 @@ static const struct cloud_address_api linode_floating_api = {
 	.is_untranslated = true,
 };
 
-static const char *linode_find_missing_permission(struct cloud *cloud)
+static const char *linode_find_missing_permission(struct cloud *cloud, bool for_reset)
 {
 	return word_list_contains(cloud->token_scopes, ", ", "linodes:read_only") &&
 			       !word_list_contains(cloud->token_scopes, ", ",

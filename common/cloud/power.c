@@ -416,23 +416,28 @@ int power_prepare_paused_for_off(struct cloud *cloud, struct fault *fault)
 			 cloud->provider->display_name);
 }
 
-int power_check_permission(struct cloud *cloud, struct fault *fault)
-{
-	const struct cloud_power_api *api = cloud->provider->power_api;
-	const char *missing = api->find_missing_permission ? api->find_missing_permission(cloud) :
-							     NULL;
-
-	if (!missing)
-		return 0;
-	return fault_set(
-		fault, FAULT_PERM, -EACCES,
-		"%s: the credentials can read the server %.60s, but not power it off; they need %s",
-		cloud->provider->display_name, cloud->variables.server, missing);
-}
-
 static bool has_verifiable_reset(const struct cloud_power_api *api)
 {
 	return api->reset.method && api->poll_operation.method;
+}
+
+int power_check_permission(struct cloud *cloud, bool for_cycle, struct fault *fault)
+{
+	const struct cloud_power_api *api = cloud->provider->power_api;
+	const bool resets = for_cycle && has_verifiable_reset(api);
+	const bool is_conclusive = !api->may_grant_permissions_elsewhere;
+	const char *missing =
+		api->find_missing_permission ? api->find_missing_permission(cloud, resets) : NULL;
+
+	if (!missing)
+		return 0;
+	return fault_set(fault, FAULT_PERM, is_conclusive ? -EACCES : POWER_PERMISSION_IN_DOUBT,
+			 "%s: the credentials can read the server %.60s, %s; they need %s",
+			 cloud->provider->display_name, cloud->variables.server,
+			 !is_conclusive ? "but possibly not power it off" :
+			 resets		? "but not reset it" :
+					  "but not power it off",
+			 missing);
 }
 
 int power_check_cycle(struct cloud *cloud, struct fault *fault)

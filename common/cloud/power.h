@@ -64,11 +64,14 @@ int power_cycle(struct cloud *cloud, struct fault *fault);
 /* Returns -EPERM if power_cycle() would, otherwise 0 or another -errno. Changes nothing. */
 int power_check_cycle(struct cloud *cloud, struct fault *fault);
 
+#define POWER_PERMISSION_IN_DOUBT 1
+
 /*
- * Returns -EACCES with the fault set if the provider shows that the credentials cannot stop {server}, which has
- * just been read. A query that fails or is refused proves nothing, and returns 0.
+ * Tests whether the credentials may stop {server}, which has just been read, or with `for_cycle` send the first
+ * request of power_cycle(). Sets the fault and returns -EACCES if the provider shows that they may not, or
+ * POWER_PERMISSION_IN_DOUBT if it only suggests that. A query that fails or is refused proves nothing, and returns 0.
  */
-int power_check_permission(struct cloud *cloud, struct fault *fault);
+int power_check_permission(struct cloud *cloud, bool for_cycle, struct fault *fault);
 
 typedef void (*listed_server_fn)(const char *id, const char *name, enum power_state state,
 				 void *data);

@@ -273,10 +273,12 @@ struct cloud_power_api {
 	/* Returns 0 unless the credentials are known to see only some of the servers. May be NULL. */
 	int (*check_can_list_all_servers)(struct cloud *cloud, struct fault *fault);
 	/*
-	 * Returns the permission to stop {server} if the provider shows, without a side effect, that the
-	 * credentials lack it; otherwise NULL. The server has just been read. May be NULL.
+	 * Returns the permission to stop {server}, or with `for_reset` that for the request `reset`, if the provider
+	 * shows without a side effect that the credentials lack it; otherwise NULL. The server has just been
+	 * read. May be NULL.
 	 */
-	const char *(*find_missing_permission)(struct cloud *cloud);
+	const char *(*find_missing_permission)(struct cloud *cloud, bool for_reset);
+	bool may_grant_permissions_elsewhere; /* so a missing one is no proof */
 	const char *required_params; /* required parameters, such as "project zone", or NULL */
 };
 

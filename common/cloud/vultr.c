@@ -38,7 +38,7 @@ static const struct cloud_address_api vultr_floating_api = {
 	.is_untranslated = true,
 };
 
-static const char *vultr_find_missing_permission(struct cloud *cloud)
+static const char *vultr_find_missing_permission(struct cloud *cloud, bool for_reset)
 {
 	static const struct cloud_request request = {"GET", .path = "/v2/account"};
 	struct fault ignored = FAULT_INIT;
@@ -75,6 +75,7 @@ static const struct cloud_power_api vultr_power_api = {
 	.on_states = CLOUD_STRING_LIST("running"),
 	.off_states = CLOUD_STRING_LIST("stopped"),
 	.find_missing_permission = vultr_find_missing_permission,
+	.may_grant_permissions_elsewhere = true, /* in IAM policies, which the ACLs do not show */
 };
 
 const struct cloud_provider cloud_vultr = {

@@ -27,6 +27,7 @@ struct param;
 
 #define PENDING_POWER_ON_TIMEOUT_MS 45000 /* then a power-on is assumed to have been dropped */
 #define FENCE_UNFENCEABLE_SUFFIX "-unfenceable"
+#define FENCE_MONITOR_ERROR_SUFFIX "-monitor-error-v1"
 #define FENCE_WARNING_PREFIX "warning: "
 #define FENCE_DEADLINE_GRACE_MS 10000 /* time allowed after the deadline for power-on and logout */
 
@@ -150,8 +151,7 @@ struct fence_ops {
 	int (*power_cycle)(struct fence *fence, const char *plug);
 
 	/*
-	 * Returns -errno with the fault set if power_cycle would refuse the plug, and changes nothing.
-	 * The status of `plug` has been read. May be NULL.
+	 * Replaces check_power_off for a device that fences with power_cycle. May be NULL.
 	 */
 	int (*check_power_cycle)(struct fence *fence, const char *plug);
 
@@ -185,6 +185,9 @@ static inline const struct fence_config *fence_config(const struct fence *fence)
  */
 int fence_run_action(struct fence *fence);
 
+/* Returns the cluster node that has this host's name, or NULL. */
+const char *fence_local_node(const struct fence *fence);
+
 /* Writes a line to the verbose output and to debug_file. Never pass it a secret. */
 void fence_trace(const struct fence *fence, const char *format, ...) PRINTF_LIKE(2, 3);
 
@@ -199,7 +202,10 @@ void fence_trace_request(const char *line, bool failed, void *data);
 
 /*
  * Makes an error known on all nodes, for `quorate status`, `why` and `timeline`. Pacemaker's fencing history
- * omits an agent's output, and only the node that ran the agent logs it.
+ * omits an agent's output, as does the result of a device's start or monitor, and only the node that ran the agent logs it.
+ *
+ * A monitor sets the private node attribute DEVICE-monitor-error-v1 to "TIME ERROR", with TIME in seconds since the
+ * epoch. It is never deleted, because Pacemaker also lists a failure after the device has recovered.
  */
 void fence_publish_error(const struct fence *fence, const char *error);
 

@@ -267,6 +267,26 @@ static bool node_matches_pattern(const char *pattern, const char *node)
 	return matches;
 }
 
+static bool level_targets_node(const char *level, const char *node)
+{
+	const char *pattern = skip_packed_strings(level, 1);
+
+	return *level ? !strcasecmp(level, node) : *pattern && node_matches_pattern(pattern, node);
+}
+
+static bool shares_level_with_other_device(const struct cib_fencing_settings *cib,
+					   const struct plug_mapping *mapping)
+{
+	FOR_EACH_PACKED_STRING(level, cib->levels.data, cib->levels.length, 3) {
+		const char *devices = skip_packed_strings(level, 2);
+
+		if (level_targets_node(level, mapping->node) &&
+		    word_list_contains(devices, ", ", mapping->device->id.data))
+			return strchr(devices, ',');
+	}
+	return false;
+}
+
 /*
  * A node with fencing levels is fenced only by their devices. A level that selects nodes by an
  * attribute is assumed to assign its devices correctly, unless they list their nodes themselves.
@@ -283,8 +303,7 @@ static bool levels_let_device_fence_node(const struct cib_fencing_settings *cib,
 
 		if (!*target && !*pattern) {
 			restricted = restricted || (used && !mapping->is_statically_listed);
-		} else if (*target ? !strcasecmp(target, mapping->node) :
-				     node_matches_pattern(pattern, mapping->node)) {
+		} else if (level_targets_node(target, mapping->node)) {
 			if (used)
 				return true;
 			restricted = true;
@@ -517,6 +536,7 @@ int fence_map_parse_cib(struct fence_map *map, const char *xml, struct fault *fa
 		mapping->can_fence_node = is_known_node(map, mapping->node) &&
 					  levels_let_device_fence_node(&cib, mapping) &&
 					  bans_let_device_fence_node(map, &cib, mapping);
+		mapping->shares_level = shares_level_with_other_device(&cib, mapping);
 	}
 	buf_release(&cib.levels);
 	buf_release(&cib.bans);
@@ -636,11 +656,13 @@ void fence_map_load(struct fence_map *map, struct fence *fence, const struct fen
 		fault.reason);
 }
 
-bool fence_device_reboots(const struct fence_map *map, const struct fence_device *device)
+bool fence_mapping_reboots(const struct fence_map *map, const struct plug_mapping *mapping)
 {
-	const char *action = fence_device_param(device, "pcmk_reboot_action") ?: "reboot";
+	const bool requests_off = map->fences_by_power_off || mapping->shares_level;
+	const char *action = fence_device_param(
+		mapping->device, requests_off ? "pcmk_off_action" : "pcmk_reboot_action");
 
-	return !map->fences_by_power_off && !strcmp(action, "reboot");
+	return action ? !strcmp(action, "reboot") : !requests_off;
 }
 
 void fence_map_release(struct fence_map *map)

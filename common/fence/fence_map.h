@@ -43,6 +43,7 @@ struct plug_mapping {
 	bool is_statically_listed; /* by pcmk_host_map or pcmk_host_list; otherwise Pacemaker queries the device */
 	/* The node exists, and neither fencing levels nor bans keep the device from fencing it. */
 	bool can_fence_node;
+	bool shares_level; /* with another device, so Pacemaker replaces a reboot by off and on */
 };
 
 struct fence_map {
@@ -95,8 +96,8 @@ const char *fence_device_param(const struct fence_device *device, const char *na
  */
 const char *fence_device_host_argument(const struct fence_device *device);
 
-/* Returns whether Pacemaker fences with the action reboot of this device. */
-bool fence_device_reboots(const struct fence_map *map, const struct fence_device *device);
+/* Returns whether Pacemaker fences the node with the action reboot of the device. */
+bool fence_mapping_reboots(const struct fence_map *map, const struct plug_mapping *mapping);
 
 void fence_map_release(struct fence_map *map);
 

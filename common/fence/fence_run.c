@@ -223,14 +223,19 @@ static int verify_machine_not_shared(struct fence *fence, const char *node, cons
 	return 0;
 }
 
+const char *fence_local_node(const struct fence *fence)
+{
+	struct utsname host;
+
+	return uname(&host) ? NULL : fence_map_find_node(fence->plug_map, host.nodename);
+}
+
 /* The machine on which the agent runs must be that of the local node, and of no other. */
 static int verify_local_machine(struct fence *fence, const char *node, const char *plug,
 				bool only_plug)
 {
 	const struct fence_ops *ops = fence->agent->fence_ops;
-	struct utsname host;
-	const char *local = uname(&host) ? NULL :
-					   fence_map_find_node(fence->plug_map, host.nodename);
+	const char *local = fence_local_node(fence);
 	const int is_local = local && ops->is_local_machine ? ops->is_local_machine(fence, plug) :
 							      -ENODATA;
 
@@ -810,22 +815,55 @@ static int action_status(struct fence_run *run)
 	return any_on ? FENCE_EXIT_OK : FENCE_EXIT_STATUS_OFF;
 }
 
-/* Verifies that the machines exist, can be powered off and, if they would be rebooted, that the method can do so. */
-static int verify_plugs(struct fence_run *run, const char *text, bool for_reboot)
+/* The action with which Pacemaker would fence a machine. */
+enum fencing_action {
+	FENCED_BY_NOTHING, /* the device lists the machine, but is never used for it */
+	FENCED_BY_OFF,
+	FENCED_BY_REBOOT,
+	FENCED_BY_UNKNOWN_ACTION,
+};
+
+/* Returns -errno with the fault set if the device shows that it would refuse that action. */
+static int verify_action_is_possible(struct fence *fence, const char *plug,
+				     enum fencing_action action)
 {
-	const bool cycles = for_reboot && fence_config(run->fence)->method == FENCE_METHOD_CYCLE &&
-			    run->ops->check_power_cycle;
+	const struct fence_ops *ops = fence->agent->fence_ops;
+	const bool may_cycle = fence_config(fence)->method == FENCE_METHOD_CYCLE &&
+			       ops->check_power_cycle && action != FENCED_BY_OFF;
+	int r;
+
+	if (action == FENCED_BY_NOTHING || !ops->check_power_off)
+		return 0;
+	if (!may_cycle)
+		return ops->check_power_off(fence, plug);
+	r = ops->check_power_cycle(fence, plug);
+	if (!r || action == FENCED_BY_REBOOT || ops->check_power_off(fence, plug))
+		return r;
+	fence_warn(fence, "off would work, but not reboot: %s", fence->fault.reason);
+	fence->fault = FAULT_INIT;
+	return 0;
+}
+
+/* Verifies that the machines exist, and that the action can fence them. */
+static int verify_plugs(struct fence_run *run, const char *text, enum fencing_action action)
+{
 	enum fence_power_state state;
 	int r = parse_plug_list(run, text);
 
 	for (size_t i = 0; !r && i < run->plug_count; i++) {
 		r = plug_read_state(run, &run->plugs[i], &state);
-		if (!r && run->ops->check_power_off)
-			r = run->ops->check_power_off(run->fence, run->plugs[i].name);
-		if (!r && cycles)
-			r = run->ops->check_power_cycle(run->fence, run->plugs[i].name);
+		if (!r)
+			r = verify_action_is_possible(run->fence, run->plugs[i].name, action);
 	}
 	return r ? r : verify_off_is_plausible(run);
+}
+
+static enum fencing_action action_for_mapping(const struct fence_map *map,
+					      const struct plug_mapping *mapping)
+{
+	if (!mapping->can_fence_node)
+		return FENCED_BY_NOTHING;
+	return fence_mapping_reboots(map, mapping) ? FENCED_BY_REBOOT : FENCED_BY_OFF;
 }
 
 /*
@@ -838,8 +876,6 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 	const bool selects = plug_selects_machine(fence);
 	const bool optional = !mapping->is_statically_listed && selects &&
 			      !fence_config(fence)->plug;
-	const bool for_reboot = mapping->can_fence_node &&
-				fence_device_reboots(fence->plug_map, mapping->device);
 	int r;
 
 	if (selects && !*mapping->plug)
@@ -850,7 +886,7 @@ static int verify_plug_mapping(struct fence_run *run, const struct plug_mapping 
 	if (optional && !run->ops->list_plugs)
 		return 0;
 	fence->target_node = mapping->can_fence_node ? mapping->node : NULL;
-	r = verify_plugs(run, mapping->plug, for_reboot);
+	r = verify_plugs(run, mapping->plug, action_for_mapping(fence->plug_map, mapping));
 	fence->target_node = NULL;
 	if (!r || !optional || !run->plugs[0].machine_missing)
 		return r;
@@ -935,6 +971,63 @@ static int monitor_endpoints(struct fence_run *run)
 	return first_error;
 }
 
+/* Returns 1 for the local node, 0 for another, or -ENODATA if neither the host name nor the device shows that. */
+static int mapping_is_local(struct fence *fence, const struct plug_mapping *mapping)
+{
+	const struct fence_ops *ops = fence->agent->fence_ops;
+	const char *local = fence_local_node(fence);
+
+	if (local)
+		return !strcasecmp(local, mapping->node);
+	return ops->is_local_machine ? ops->is_local_machine(fence, mapping->plug) : -ENODATA;
+}
+
+/*
+ * Verifies the nodes of a device that has one endpoint, and sets *ret_queried if it has sent a request.
+ *
+ * Credentials may be limited to the machines that this node would fence. If they work for one node, a denial is
+ * therefore tolerated for a node that the device never fences, and for one that may be the local node.
+ */
+static int monitor_mappings(struct fence_run *run, bool *ret_queried)
+{
+	struct fence *fence = run->fence;
+	struct fault denial = FAULT_INIT;
+	size_t working = 0, presumably_local = 0;
+
+	for (size_t i = 0; i < fence->plug_map->mapping_count; i++) {
+		const struct plug_mapping *mapping = &fence->plug_map->mappings[i];
+		int r;
+
+		if (!mapping_is_monitored(mapping))
+			continue;
+		r = verify_plug_mapping(run, mapping);
+		*ret_queried = *ret_queried || run->plug_count;
+		if (r && r != -EACCES)
+			return r;
+		if (mapping->can_fence_node) {
+			const int is_local = mapping_is_local(fence, mapping);
+
+			if (r && !is_local)
+				return r;
+			presumably_local += r || is_local > 0;
+			working += !r && run->plug_count && !run->plugs[0].machine_missing;
+		}
+		if (r) {
+			denial = fence->fault;
+			fence->fault = FAULT_INIT;
+		}
+	}
+	if (!denial.kind)
+		return 0;
+	if (!working || presumably_local > 1) {
+		fence->fault = denial;
+		return -EACCES;
+	}
+	fence_warn(fence, "%s; that is harmless only if this node never fences that machine",
+		   denial.reason);
+	return 0;
+}
+
 /* Detects a node that the device cannot fence, or only by hitting another, before that is needed. */
 static int action_monitor(struct fence_run *run)
 {
@@ -950,19 +1043,19 @@ static int action_monitor(struct fence_run *run)
 		}
 	if (map && monitors_several_endpoints(fence))
 		return monitor_endpoints(run);
-	for (size_t i = 0; !r && map && i < map->mapping_count; i++) {
-		if (!mapping_is_monitored(&map->mappings[i]))
-			continue;
-		r = verify_plug_mapping(run, &map->mappings[i]);
-		queried = queried || run->plug_count;
-	}
+	if (map)
+		r = monitor_mappings(run, &queried);
 	/* The device may have had more nodes in its last monitor. */
 	if (map && run->ops->has_endpoint_per_plug)
 		(void)fence_publish_unfenceable(fence, "", "");
 	if (r || queried)
 		return r;
-	return fence_config(fence)->plug ? verify_plugs(run, fence_config(fence)->plug, true) :
-					   run->ops->check_access(fence);
+	if (!fence_config(fence)->plug)
+		return run->ops->check_access(fence);
+	/* Under Pacemaker, the CIB was unreadable or does not show this device. */
+	return verify_plugs(run, fence_config(fence)->plug,
+			    fence->is_run_by_pacemaker ? FENCED_BY_UNKNOWN_ACTION :
+							 FENCED_BY_REBOOT);
 }
 
 static int action_diag(struct fence_run *run)

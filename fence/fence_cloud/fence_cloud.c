@@ -668,6 +668,42 @@ static int session_power_cycle(struct fence *fence, const char *name)
 	return power_cycle(&session->cloud, &fence->fault);
 }
 
+static bool target_is_local(struct fence *fence, const char *name)
+{
+	const char *local = fence_local_node(fence);
+
+	return fence->target_node && ((local && !strcasecmp(local, fence->target_node)) ||
+				      plug_is_local_machine(fence, name) > 0);
+}
+
+static int session_check_permission(struct fence *fence, const char *name, bool for_cycle)
+{
+	struct session *session = fence->agent_session;
+	struct cloud *cloud = &session->cloud;
+	const struct resolved_plug *plug = session_find_plug(session, name);
+	struct fault fault = FAULT_INIT;
+	int r;
+
+	/* Credentials may deliberately be limited to the other nodes. */
+	if (!plug || target_is_local(fence, name))
+		return 0;
+	if (!session->permission_query_deadline.at_ns)
+		session->permission_query_deadline = deadline_capped(
+			&fence->deadline,
+			PERMISSION_QUERY_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
+	(void)template_var_set(cloud->variables.server, plug->server_id);
+	cloud->deadline = &session->permission_query_deadline;
+	r = power_check_permission(cloud, for_cycle, &fault);
+	cloud->deadline = &fence->deadline;
+	if (r == POWER_PERMISSION_IN_DOUBT) {
+		fence_warn(fence, "%s", fault.reason);
+		return 0;
+	}
+	if (r)
+		fence->fault = fault;
+	return r;
+}
+
 static int session_check_power_cycle(struct fence *fence, const char *name)
 {
 	struct session *session = fence->agent_session;
@@ -676,28 +712,13 @@ static int session_check_power_cycle(struct fence *fence, const char *name)
 	if (!plug)
 		return 0;
 	(void)template_var_set(session->cloud.variables.server, plug->server_id);
-	return power_check_cycle(&session->cloud, &fence->fault);
+	return power_check_cycle(&session->cloud, &fence->fault) ?:
+		       session_check_permission(fence, name, true);
 }
 
 static int session_check_power_off(struct fence *fence, const char *name)
 {
-	struct session *session = fence->agent_session;
-	struct cloud *cloud = &session->cloud;
-	const struct resolved_plug *plug = session_find_plug(session, name);
-	int r;
-
-	/* Credentials may deliberately be limited to the other nodes. */
-	if (!plug || (fence->target_node && plug_is_local_machine(fence, name) > 0))
-		return 0;
-	if (!session->permission_query_deadline.at_ns)
-		session->permission_query_deadline = deadline_capped(
-			&fence->deadline,
-			PERMISSION_QUERY_TIMEOUT_MS + cloud->last_api_latency_ms * 3 / 2);
-	(void)template_var_set(cloud->variables.server, plug->server_id);
-	cloud->deadline = &session->permission_query_deadline;
-	r = power_check_permission(cloud, &fence->fault);
-	cloud->deadline = &fence->deadline;
-	return r;
+	return session_check_permission(fence, name, false);
 }
 
 static int session_check_access(struct fence *fence)

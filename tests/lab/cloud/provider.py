@@ -146,8 +146,13 @@ class Provider:
                 self.note(self.name, f"{request.method} {request.path}: needs {needed}")
                 raise Refusal("forbidden", f"The request needs {needed}.")
 
-    def is_read_only(self, request: Request) -> bool:
-        return bool(self.faults.take("view", self.name, request.kind, request.path, "read-only"))
+    def is_read_only(self, request: Request, target: str = "") -> bool:
+        """A fault's path selects the target instead of the request's path, if that does not name the server."""
+        return bool(self.faults.take("view", self.name, request.kind, target or request.path, "read-only"))
+
+    def is_permitted(self, request: Request, permission: str) -> bool:
+        fault = self.faults.take("permit", self.name, request.kind, request.path)
+        return not fault or permission in fault.argument.split("+")
 
     def half_applied(self, request: Request) -> bool:
         return bool(self.faults.take("late", self.name, request.kind, request.path))

@@ -144,7 +144,7 @@ class Aws(Provider):
         for finding in self.model.findings(name, form):
             self.note(self.name, finding)
         if form.get("DryRun") == "true":
-            if self.is_read_only(request):
+            if self.is_read_only(request, form.get("InstanceId.1", "")):
                 raise Refusal("forbidden")
             return self.error(412, "DryRunOperation", "The request is permitted, and was not carried out.")
         inner = handler(request, form)

@@ -404,7 +404,8 @@ class Gcp(Provider):
         self.inside(project, zone)
         read_only = self.is_read_only(request)
         return json_answer(200, {"permissions": [
-            word for word in request.json()["permissions"] if word.endswith(".get") or not read_only]})
+            word for word in request.json()["permissions"]
+            if self.is_permitted(request, word) and (word.endswith(".get") or not read_only)]})
 
     @route("on", "POST", INSTANCE + "/start", ("requestId",))
     def start(self, request, project, zone, name):
