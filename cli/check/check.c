@@ -15,6 +15,7 @@
 #include "cli/cluster/saved.h"
 #include "cli/host/host.h"
 #include "cli/subcommands.h"
+#include "cli/fencing/fencing.h"
 
 #define CHECK_TIMEOUT_MS 60000
 #define ON_DISK_CIB_PATH "/var/lib/pacemaker/cib/cib.xml" /* read if Pacemaker is stopped */
@@ -94,6 +95,8 @@ static int load_check_input(const struct command_line *line, struct check_input 
 			agent_catalog_load(&input->agent_catalog, resource->agent,
 					   &input->tool_deadline);
 	check_input_load_state_and_deps(input);
+	if (!file)
+		fencing_add_device_errors(&input->cluster_state, &input->tool_deadline);
 	return 0;
 }
 

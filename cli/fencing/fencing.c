@@ -2,16 +2,26 @@
 
 #include "cli/fencing/fencing.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
+#include "base/text.h"
+#include "cib/program.h"
 #include "cli/timeline/logs.h"
+#include "cluster/node_attribute.h"
+#include "cluster/pacemaker.h"
 #include "command/json_members.h"
+#include "command/memory.h"
+#include "fence/fence.h"
 
 /* An error that was logged this long before the last failure belongs to an earlier incident. */
 #define FENCING_ERROR_AGE_MAX_MS 3600000
 /* Pacemaker merges concurrent requests into one attempt, and logs a failure for each. */
 #define FENCE_SAME_ATTEMPT_WINDOW_MS 1000
 #define FENCING_ERRORS_MAX 8
+#define DEVICE_ERRORS_TIMEOUT_MS 3000
+#define FAILURE_TIME_TOLERANCE_MS 5000 /* for rounding, and for the time that publishing takes */
 
 static bool attempt_is_unfencing(const xmlNode *attempt)
 {
@@ -183,6 +193,59 @@ json_t *fencing_read_failures(const struct cluster_state *state, const struct de
 	logs_read_recent_fencing(deadline, &events);
 	events_sort(&events);
 	return fencing_failures_to_json(state, &events);
+}
+
+/* Returns whether the error was published before the failed operation started, and so belongs to another one. */
+static bool predates_failure(long long published_at_s, const xmlNode *failure)
+{
+	const long long duration_ms = strtoll(xml_attr_or_empty(failure, "exec"), NULL, 10);
+	struct timestamp stamp;
+
+	return timestamp_parse(xml_attr_or_empty(failure, "last-rc-change"), 0, &stamp) &&
+	       published_at_s <
+		       (timestamp_epoch_ms(&stamp) - duration_ms - FAILURE_TIME_TOLERANCE_MS) /
+			       1000;
+}
+
+static void add_device_error(const xmlNode *failure, const char *device,
+			     const struct deadline *deadline)
+{
+	AUTO_BUF struct buf name = BUF_INIT, output = BUF_INIT, reason = BUF_INIT;
+	struct pacemaker_command query;
+	const char *node, *value;
+	char *rest, *error;
+
+	buf_addf(&name, "%s" FENCE_MONITOR_ERROR_SUFFIX, device);
+	query = pacemaker_cmd_get_attribute(buf_text_or_exit(&name), xml_get_attr(failure, "node"));
+	if (program_read_output(query.argv, deadline, NULL, &output))
+		return;
+	rest = output.data;
+	if (!node_attribute_parse_next(&rest, &node, &value) ||
+	    predates_failure(strtoll(value, &error, 10), failure) || *error != ' ')
+		return;
+	/* Pacemaker has a reason of its own if it has ended the agent. */
+	if (!word_is_in_nocase(xml_attr_or(failure, "status", "complete"), "complete done error"))
+		buf_addf(&reason, "%s; last error: ", state_failure_reason(failure));
+	buf_adds(&reason, error + 1);
+	xml_set_attr(failure, "exitreason", buf_text_or_exit(&reason));
+}
+
+void fencing_add_device_errors(struct cluster_state *state, const struct deadline *deadline)
+{
+	const struct deadline limit = deadline_capped(deadline, DEVICE_ERRORS_TIMEOUT_MS);
+
+	if (!uses_local_cluster())
+		return;
+	XML_EACH(failure, state_section(state, "failures"), "failure") {
+		AUTO_FREE char *id = xstrdup(state_failure_op_key(failure));
+		const struct instance_state *instance;
+
+		id[failed_resource_id_length(failure)] = '\0';
+		id[strcspn(id, ":")] = '\0';
+		instance = state_first_instance(state_find_resource(state, id));
+		if (instance && starts_with(instance->agent, "stonith:"))
+			add_device_error(failure, id, &limit);
+	}
 }
 
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing)

@@ -26,6 +26,12 @@ json_t *fencing_failures_to_json(const struct cluster_state *state, const struct
 /* The same for a state of the running cluster. Reads the log only if fencing has failed. */
 json_t *fencing_read_failures(const struct cluster_state *state, const struct deadline *deadline);
 
+/*
+ * Adds the agents' errors to the fence devices' failed starts and monitors, as their exit reasons. Pacemaker records
+ * none; see fence_publish_error(). The state must be that of the running cluster.
+ */
+void fencing_add_device_errors(struct cluster_state *state, const struct deadline *deadline);
+
 /* Returns the failure to fence (or to unfence) that node, or NULL. */
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing);
 

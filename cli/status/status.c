@@ -90,6 +90,7 @@ int status_query(status_consumer *consume, void *data, struct fault *fault)
 		return r;
 	}
 	state_detect_staleness(&state, &deadline);
+	fencing_add_device_errors(&state, &deadline);
 	fencing = fencing_read_failures(&state, &deadline);
 	for (size_t i = 0; i < state.resource_count; i++)
 		daemon_statuses_query(&daemons, &state.resources[i], &deadline);

@@ -371,8 +371,10 @@ int explain_resources(const struct cib *cib, const char *name, struct daemon_sta
 	}
 	findings->skipped_checks_note = not_examined[cib->pacemaker_compat];
 	snapshot.fencing_failures = fencing;
-	if (daemons)
+	if (daemons) {
+		fencing_add_device_errors(&snapshot.state, deadline);
 		explain_stale_state(&snapshot, findings);
+	}
 	for (size_t i = 0; i < snapshot.state.resource_count; i++) {
 		const struct diagnosis diagnosis =
 			diagnosis_prepare(&snapshot, &snapshot.state.resources[i], findings);

@@ -111,13 +111,20 @@ static char *node_attribute_next_field(char **line, const char *key)
 
 bool node_attribute_parse_next(char **output, const char **ret_node, const char **ret_value)
 {
+	static const char marker[] = " value=\"";
+
 	while (*output && **output) {
-		char *line = strsep(output, "\n");
+		char *line = strsep(output, "\n"), *value, *end;
 
 		*ret_node = node_attribute_next_field(&line, " host=\"");
-		*ret_value = node_attribute_next_field(&line, " value=\"");
-		if (*ret_node && *ret_value && line)
+		value = line ? strstr(line, marker) : NULL;
+		end = value ? strrchr(value + strlen(marker), '"') :
+			      NULL; /* a value may contain quotes */
+		if (*ret_node && end) {
+			*end = '\0';
+			*ret_value = value + strlen(marker);
 			return true;
+		}
 	}
 	return false;
 }

@@ -168,9 +168,9 @@ static int main_check_param_names(struct fence *fence, const struct fence_input 
 	return 0;
 }
 
-static int main_run_action(struct fence *fence, const struct fence_input *input)
+static int main_run_action(struct fence *fence, const struct fence_input *input,
+			   struct fence_map *map)
 {
-	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	int r = main_check_param_names(fence, input);
 
 	if (r)
@@ -193,11 +193,10 @@ static int main_run_action(struct fence *fence, const struct fence_input *input)
 	if (main_is_power_action(fence->action) && strcmp(fence->action, "on") != 0)
 		fence->target_node = supplied_param_value(input, "nodename");
 	if (fence->target_node || !strcmp(fence->action, "monitor"))
-		fence_map_load(&map, fence, input, main_under_pacemaker());
-	fence->plug_map = &map;
+		fence_map_load(map, fence, input, main_under_pacemaker());
+	fence->plug_map = map;
 	fence->is_run_by_pacemaker = main_under_pacemaker();
 	r = fence_run_action(fence);
-	fence->plug_map = NULL;
 	return fflush(stdout) ? FENCE_EXIT_FAILED : r;
 }
 
@@ -240,6 +239,7 @@ int main(int argc, char **argv)
 {
 	static const struct rlimit no_core = {0, 0};
 	AUTO_FENCE_INPUT struct fence_input input = FENCE_INPUT_INIT;
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
 	struct symlink_agent symlink;
 	struct fence fence = {.agent = agent_find_symlink(basename(argv[0] ?: ""), &symlink) ?:
 					       &agent};
@@ -261,7 +261,7 @@ int main(int argc, char **argv)
 			return main_print_metadata(fence.agent->name);
 		fence.error_subject_node = choose_error_subject_node(fence.action, &input);
 		fence.error_report_not_before = deadline_in(ERROR_REPORT_NOT_BEFORE_MS);
-		code = main_run_action(&fence, &input);
+		code = main_run_action(&fence, &input, &map);
 	}
 	log_and_send_error_to_attrd(&fence, code);
 	params_release(fence.agent, fence.config);

@@ -64,11 +64,31 @@ void fence_warn(const struct fence *fence, const char *format, ...)
 		(void)fprintf(stderr, FENCE_WARNING_PREFIX "%s\n", text);
 }
 
+static void publish_monitor_error(const struct fence *fence, const char *error)
+{
+	const struct deadline deadline = deadline_in(MONITOR_REPORT_TIMEOUT_MS);
+	char name[256], value[FAULT_REASON_MAX];
+
+	if (!fence->plug_map || !node_attribute_attrd_pid())
+		return;
+	(void)snprintf(value, sizeof(value), "%lld %s", (long long)time(NULL), error);
+	for (size_t i = 0; i < fence->plug_map->device_count; i++) {
+		const struct fence_device *device = &fence->plug_map->devices[i];
+
+		if (!device->is_current_device || !*device->id.data)
+			continue;
+		(void)STR_CONCAT(name, device->id.data, FENCE_MONITOR_ERROR_SUFFIX);
+		(void)node_attribute_set_private(name, value, &deadline);
+	}
+}
+
 void fence_publish_error(const struct fence *fence, const char *error)
 {
 	const struct deadline deadline = deadline_in(ERROR_REPORT_TIMEOUT_MS);
 	char value[FAULT_REASON_MAX];
 
+	if (fence->is_run_by_pacemaker && !strcmp(fence->action, "monitor"))
+		publish_monitor_error(fence, error);
 	if (!fence->error_subject_node || !node_attribute_attrd_pid())
 		return;
 	/* Only a change is logged. The process ID makes a repeated error a new value. */
