@@ -19,6 +19,8 @@ quorate:
     quorate_secrets:
       /etc/quorate/bmc.secret: "{{ lookup('file', inventory_dir ~ '/bmc.secret') }}"
       /etc/quorate/bmc.pem: "{{ lookup('file', inventory_dir ~ '/bmc.pem') }}"
+    # If the BMCs have no CA, replace the previous line by this one, which ties n1.pem and so on to the nodes' BMCs.
+    # quorate_fence_certificate: "{{ lookup('file', inventory_dir ~ '/' ~ inventory_hostname ~ '.pem') }}"
 
     quorate_recipes:
       web-cluster:

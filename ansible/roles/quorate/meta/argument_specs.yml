@@ -144,6 +144,11 @@ argument_specs:
         description: >-
           For a host. The address for Corosync and replication. By default, the first that is local of Corosync's address,
           C(ansible_host) and the address on the default route.
+      quorate_fence_certificate:
+        type: str
+        description: >-
+          For a host. Its BMC's own certificate, which is trusted only at C(quorate_fence_port). The role writes it to the
+          C(ca_file) of C(quorate_fence_parameters).
       quorate_fence_port:
         type: str
         description: For a host. Its entry in C(pcmk_host_map), such as a BMC's address; the node's name by default.

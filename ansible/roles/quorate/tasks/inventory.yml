@@ -27,3 +27,22 @@
     quorate_encoded_fence_parameters: >-
       {{ lookup('template', 'literal.j2', template_vars={'variable': 'quorate_fence_parameters', 'scalars': true}) | from_json }}
   no_log: true
+
+- name: Pin the BMCs' certificates
+  vars:
+    certified_hosts: >-
+      {{ groups[quorate_group] | map('extract', hostvars) | selectattr('quorate_fence_certificate', 'defined')
+         | selectattr('quorate_fence_certificate') | map(attribute='inventory_hostname') | list }}
+    ca_file: "{{ (quorate_encoded_fence_parameters.get('ca_file') or '') | b64decode }}"
+  when: certified_hosts | length > 0
+  block:
+    - name: Require a file for the BMCs' certificates
+      ansible.builtin.assert:
+        that: ca_file is match('/')
+        fail_msg: quorate_fence_certificate needs the absolute path ca_file in quorate_fence_parameters.
+        quiet: true
+
+    - name: Tie each BMC's certificate to its address
+      ansible.builtin.set_fact:
+        quorate_encoded_secrets: "{{ quorate_encoded_secrets | combine({ca_file: lookup('template', 'bmc_certificates.j2') | b64encode}) }}"
+      no_log: true
