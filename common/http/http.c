@@ -460,10 +460,32 @@ static bool http_can_use_pins(struct http_session *http)
 				 http->libcurl.version_info(CURLVERSION_NOW)->ssl_version);
 }
 
+/* libcurl reports the time of the connection only after the TLS handshake, and that of a proxy says nothing. */
+static bool has_reached_server(const struct http_session *http, const struct transfer *t)
+{
+	curl_off_t ready = 0;
+
+	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &ready);
+	return ready || t->has_started_handshake;
+}
+
+/* An attempt that has skipped an address may have tried none. */
+static void report_if_unreachable(const struct http_session *http, const struct transfer *t)
+{
+	const long long since = t->socket_requested_at_ms ?: t->started_at_ns / NS_PER_MS;
+	const long long limit = t->socket_requested_at_ms ? SILENT_CONNECT_MS : SILENT_LOOKUP_MS;
+	const bool failed = t->is_finished ? t->curl_result && !t->has_skipped_address :
+					     clock_ms(CLOCK_MONOTONIC) - since >= limit;
+
+	if (failed && http->options.on_connection_failure && !has_reached_server(http, t))
+		http->options.on_connection_failure(since, http->options.trace_data);
+}
+
 static CURLcode on_tls_context(CURL *easy, void *context, void *transfer)
 {
 	struct transfer *t = transfer;
 
+	report_if_unreachable(t->session, t); /* the silence may have ended between two checks */
 	t->has_started_handshake = true;
 	if (t->apply_pins)
 		t->apply_pins(&t->session->pins, context);
@@ -642,27 +664,6 @@ static struct transfer *http_start_transfer(struct http_session *http,
 		return t;
 	http_drop_transfer(http, t);
 	return NULL;
-}
-
-/* libcurl reports the time of the connection only after the TLS handshake, and that of a proxy says nothing. */
-static bool has_reached_server(const struct http_session *http, const struct transfer *t)
-{
-	curl_off_t ready = 0;
-
-	(void)http->libcurl.easy_getinfo(t->curl_handle, CURLINFO_PRETRANSFER_TIME_T, &ready);
-	return ready || t->has_started_handshake;
-}
-
-/* An attempt that has skipped an address may have tried none. */
-static void report_if_unreachable(const struct http_session *http, const struct transfer *t)
-{
-	const long long since = t->socket_requested_at_ms ?: t->started_at_ns / NS_PER_MS;
-	const long long limit = t->socket_requested_at_ms ? SILENT_CONNECT_MS : SILENT_LOOKUP_MS;
-	const bool failed = t->is_finished ? t->curl_result && !t->has_skipped_address :
-					     clock_ms(CLOCK_MONOTONIC) - since >= limit;
-
-	if (failed && http->options.on_connection_failure && !has_reached_server(http, t))
-		http->options.on_connection_failure(since, http->options.trace_data);
 }
 
 /*
