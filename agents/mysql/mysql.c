@@ -209,19 +209,24 @@ static int mysql_check_node_order_unchanged(struct call *call, const struct mysq
 			    "changing the order of node_list in dual-primary mode needs a restart");
 }
 
-/* The watcher reads the parameters only when it starts, so it is replaced. */
+/*
+ * The watcher reads the parameters only when it starts, so it is replaced. If that fails, the monitors try again and
+ * report it. A failed reload would stop the database on every node.
+ */
 static int mysql_reload(struct call *call, const void *config, enum role_state state)
 {
 	const struct mysql_config *c = config;
-	int r;
 
 	if (!call->promotable || !c->node_list)
 		return watcher_client_stop(call);
 	/* The next monitor finds out whether a copy is still needed. */
 	if (c->resync == RESYNC_NONE)
 		run_record_store(call, resync_reason, NULL);
-	r = watcher_client_replace_daemon(call);
-	return r ? r : mysql_check_node_order_unchanged(call, c);
+	if (watcher_client_replace_daemon(call)) {
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+		call->fault = FAULT_INIT;
+	}
+	return mysql_check_node_order_unchanged(call, c);
 }
 
 /* Notifications -------------------------------------------------------------------------------- */
