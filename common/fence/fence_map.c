@@ -616,6 +616,16 @@ const char *fence_map_name_for_rival(const struct fence_map *map, const char *ta
 	return other ?: local;
 }
 
+/* Pacemaker 2.1 stores and prints a comment that contains "--", which XML forbids. Returns the document. */
+static char *blank_comments(char *xml)
+{
+	char *start = xml, *end;
+
+	while ((start = strstr(start, "<!--")) && (end = strstr(start + strlen("<!--"), "-->")))
+		memset(start, ' ', (size_t)(end - start) + strlen("-->"));
+	return xml;
+}
+
 static int map_read_cib(struct fence_map *map, struct fence *fence, const struct fence_input *input,
 			struct fault *fault)
 {
@@ -629,7 +639,7 @@ static int map_read_cib(struct fence_map *map, struct fence *fence, const struct
 	(void)snprintf(xpath, sizeof(xpath), FENCING_CONFIG_XPATH, fence->agent->name);
 	r = spawn_read_document(options, &deadline, &xml, &status);
 	if (!r && !status)
-		r = fence_map_parse_cib(map, xml.data, fault);
+		r = fence_map_parse_cib(map, blank_comments(xml.data), fault);
 	else if (r || spawn_exit_code(status) != CRM_EX_NOSUCH)
 		r = spawn_check_exit_status("cibadmin", r, status, &BUF_INIT, fault);
 	fence_map_mark_own_devices(map, input);
