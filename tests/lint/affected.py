@@ -14,7 +14,7 @@ from collections import defaultdict
 from pathlib import Path
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*["<](?:\.\.?/)*([^">]+)', re.MULTILINE)
-SOURCE = re.compile(r"(?:(?:^|[\s;&|({])(?:\.|source)[ \t]+|shellcheck .*\bsource=)((?:\\\n|.)*)", re.MULTILINE)
+SOURCE = re.compile(r"(?:(?:^|[\s;&|(){])(?:\.|source)[ \t]+|shellcheck .*\bsource=)((?:\\\n|.)*)", re.MULTILINE)
 
 
 def git_paths(*arguments: str) -> set[str]:
@@ -24,6 +24,8 @@ def git_paths(*arguments: str) -> set[str]:
 
 def references(path: str) -> set[str]:
     """Returns how the paths of the files that this one reads end. A script's directories are computed, so they are left out."""
+    if Path(path).is_symlink():
+        return {Path(path).readlink().name}
     if not Path(path).is_file():
         return set()
     text = Path(path).read_text(errors="replace")
