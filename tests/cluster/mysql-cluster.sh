@@ -278,7 +278,7 @@ clashes()
 	by_time "$1" | awk '{ split($5, gtid, "-") }
 		$2 != node { node = $2; clashes += gtid[3] + 0 <= most }
 		gtid[3] + 0 > most { most = gtid[3] + 0 }
-		END { print clashes + 0 }'
+		END { print clashes + 0 }' || echo 'not counted'
 }
 
 # late FROM: counts the replies that came from a different node than the preceding reply.

@@ -328,9 +328,10 @@ acked() {
 }
 
 missing() {
-	sql "$1" 'SELECT id FROM app.t' | sort -n >"$WORK/there"
-	acked | sort >"$WORK/told"
-	sort "$WORK/there" | comm -23 "$WORK/told" - | wc -l
+	local -
+	set -o pipefail
+	sql "$1" 'SELECT id FROM app.t' | sort -n >"$WORK/there" && acked | sort >"$WORK/told" &&
+		sort "$WORK/there" | comm -23 "$WORK/told" - | wc -l || echo 'not counted'
 }
 
 gone() {

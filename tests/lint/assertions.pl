@@ -3,13 +3,15 @@
 # lines with 0. `grep -c PATTERN FILE` is accepted, because it prints no number if it cannot read the file.
 use strict;
 use warnings;
+use feature 'state';
+use File::Basename;
 
 my $grammar = qr/(?(DEFINE)
 	(?<gap> (?: [ \t] | \\\n )++ )
 	(?<word> (?: \\. | '[^']*+' | (?&quoted) | (?&list) | [^\s\\'"();&|] )++ )
 	(?<quoted> " (?: \\. | \$(?&list) | [^"\\] )*+ " )
 	(?<list> \( (?: (?&word) | [\s;&|] )*+ \) ))/xs;
-my $counter = qr/\b(?: grep \s+ (?:-\w+\s+)* (?:-\w*c|--count) | wc\b )/x;
+my $counter = qr/\b(?: grep \s (?: [^|]*? \s )? (?:-[a-zA-Z]*c|--count) | wc\b | awk \s .* \bEND \s* \{ \s* print \s [^}]* \+ \s* 0 )/xs;
 my $counts_output = qr/(?<!\|) \|&? [\s\\]* $counter | $counter .* (?: <<< \s* "?\$\( | <\( )/x;
 
 # Splits a shell word at the spaces outside command substitutions.
@@ -21,14 +23,31 @@ sub fields {
 	return @fields;
 }
 
-# Returns whether the text counts a command's output, itself or in the last command of one of the script's functions.
+sub read_file {
+	my ($path) = @_;
+	open my $file, '<', $path or die "$path: $!";
+	local $/;
+	return <$file>;
+}
+
+# Returns the last command of a function that the script defines, or else a library in its directory.
+sub last_command {
+	my ($name, $script) = @_;
+	state %libraries;
+	my $directory = dirname($ARGV);
+	$libraries{$directory} //= join "\n", map { read_file($_) } glob "$directory/*.sh";
+	my ($body) = "$script\n$libraries{$directory}" =~ /^$name\(\)\s\{(?| ([^\n]*?);\ \}$ | \n (.*?) \n\}$ )/msx or return '';
+	my @commands = $body =~ /((?: (?&word) | \|\s*\n | \\\n | [^\n] )+) $grammar/gx;
+	return (grep { defined } @commands)[-1];
+}
+
+# Returns whether the text counts a command's output, itself or through a function that does not report a failure.
 sub is_count {
 	my ($text, $script) = @_;
 	return 1 if $text =~ $counts_output;
 	my ($name) = $text =~ /^\$\((\w+)[ )]/ or return 0;
-	my ($body) = $script =~ /^$name\(\)\s\{\n(.*?)\n\}$/ms or return 0;
-	$body =~ s/(?<=[|\\])\n//g;
-	return (split /\n/, $body)[-1] =~ $counts_output;
+	my $command = last_command($name, $script);
+	return $command =~ $counts_output && $command !~ /\|\|\s+echo\s/;
 }
 
 # Returns the assertion to use instead, if comparing the two words hides a failure.
@@ -59,4 +78,5 @@ while (my $script = <<>>) {
 		my ($offset, $value) = ($-[0], $1);
 		report($script, $offset, 'count_lines') if is_count($value, $script);
 	}
+	report($script, $-[0], 'check_empty') while $script =~ /\bcheck (?&gap) (?&word) (?&gap) test\ -z\ "\$\( $grammar/gx;
 }

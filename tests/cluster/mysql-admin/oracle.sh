@@ -287,7 +287,7 @@ epoch()
 overlaps()
 {
 	by_time "$first_ack" | awk '$2 != node && $2 in last && $4 - last[$2] < 1e6 { n++ } { node = $2; last[$2] = $4 }
-		END { print n + 0 }'
+		END { print n + 0 }' || echo 'not counted'
 }
 
 # A former primary that acknowledges even one commit after its successor's first adds two changes, but no promotion.
@@ -297,7 +297,7 @@ verify_single_primary()
 
 	changes=$(moves "$first_ack") promotions=$(($(epoch) - first_epoch))
 	((changes <= promotions)) || violation "the acknowledging server changed $changes times in $promotions promotions"
-	(($(overlaps) == 0)) || violation "two servers acknowledged commits during the same period"
+	[[ $(overlaps) == 0 ]] || violation "two servers acknowledged commits during the same period"
 }
 
 verify_recovery()
