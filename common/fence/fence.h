@@ -18,7 +18,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/log.h"
-#include "fence/fence_race.h"
+#include "fence/fence_race_state.h"
 
 struct agent;
 struct buf;

@@ -6,17 +6,7 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#include "base/num.h"
 #include "fence/fence_map.h"
-
-#define DELAY_MAX_MS 86400000
-
-long long fence_delay_parse_ms(const char *text)
-{
-	long long duration;
-
-	return !text || num_parse_duration(text, &duration) ? 0 : MIN(duration, DELAY_MAX_MS);
-}
 
 /* pcmk_delay_base is a duration, or a map such as "n1:10s;n2:0s". */
 static long long base_delay_ms(const struct fence_device *device, const char *target)
@@ -26,8 +16,8 @@ static long long base_delay_ms(const struct fence_device *device, const char *ta
 
 	for (char *rest = copy, *entry; (entry = strsep(&rest, "; \t"));)
 		if (!strcasecmp(strsep(&entry, ":"), target))
-			return fence_delay_parse_ms(entry);
-	return fence_delay_parse_ms(text);
+			return fence_map_parse_delay_ms(entry);
+	return fence_map_parse_delay_ms(text);
 }
 
 /* Pacemaker waits for a random time between pcmk_delay_base and pcmk_delay_max, which also limits the former. */
@@ -36,11 +26,11 @@ static struct fence_delay device_delay(const struct fence_device *device, const 
 {
 	const long long base = base_delay_ms(device, target);
 	const long long limit =
-		fence_delay_parse_ms(fence_device_param(device, "pcmk_delay_max")) ?: base;
-	long long in_agent = fence_delay_parse_ms(fence_device_param(device, "delay"));
+		fence_map_parse_delay_ms(fence_device_param(device, "pcmk_delay_max")) ?: base;
+	long long in_agent = fence_map_parse_delay_ms(fence_device_param(device, "delay"));
 
 	if (has_agent_priority)
-		in_agent += fence_delay_parse_ms(fence_device_param(device, "priority_delay"));
+		in_agent += fence_map_parse_delay_ms(fence_device_param(device, "priority_delay"));
 	return (struct fence_delay){.shortest_ms = MIN(base, limit) + in_agent,
 				    .longest_ms = limit + in_agent};
 }

@@ -18,9 +18,6 @@ struct fence_delay {
 	long long shortest_ms, longest_ms;
 };
 
-/* Returns the duration in a delay option, or 0 if the text is NULL or invalid. */
-long long fence_delay_parse_ms(const char *text);
-
 /* The flags say whether priority-fencing-delay and priority_delay protect the target. */
 struct fence_delay fence_delay_of_target(const struct fence_map *map, const char *target,
 					 bool has_cluster_priority, bool has_agent_priority);

@@ -8,17 +8,19 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/hash.h"
 #include "base/line.h"
+#include "base/num.h"
 #include "fence/fence.h"
-#include "fence/fence_delay.h"
 #include "fence/fence_input.h"
 #include "host/pacemaker_tools.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
 #include "text/xml_reader.h"
 
+#define DELAY_MAX_MS 86400000
 #define CIB_QUERY_TIMEOUT_MS 5000
 #define HOST_MAP_SEPARATORS "; \t"
 #define HOST_MAP_NO_ESCAPES_SINCE_VERSION "3.0.2" /* this Pacemaker splits at the first colon */
@@ -457,6 +459,13 @@ static void read_location(struct cib_fencing_settings *cib, const struct xml_tag
 	}
 }
 
+long long fence_map_parse_delay_ms(const char *text)
+{
+	long long duration;
+
+	return !text || num_parse_duration(text, &duration) ? 0 : MIN(duration, DELAY_MAX_MS);
+}
+
 static void read_cluster_option(struct cib_reader *reader, const struct xml_tag *nvpair)
 {
 	const char *value = xml_tag_attribute(nvpair, "value");
@@ -469,7 +478,7 @@ static void read_cluster_option(struct cib_reader *reader, const struct xml_tag 
 		 attribute_is(nvpair, "name", "fencing-action"))
 		reader->map->fences_by_power_off = !attribute_is(nvpair, "value", "reboot");
 	else if (attribute_is(nvpair, "name", "priority-fencing-delay"))
-		reader->map->priority_delay_ms = fence_delay_parse_ms(value);
+		reader->map->priority_delay_ms = fence_map_parse_delay_ms(value);
 	else if (attribute_is(nvpair, "name", "dc-version"))
 		reader->settings->host_map_escapes_unsupported =
 			strverscmp(value, HOST_MAP_NO_ESCAPES_SINCE_VERSION) >= 0;

@@ -64,6 +64,9 @@ struct fence_map {
  */
 int fence_map_parse_cib(struct fence_map *map, const char *xml, struct fault *fault);
 
+/* Returns the duration in a delay option, or 0 if the text is NULL or invalid. */
+long long fence_map_parse_delay_ms(const char *text);
+
 /* Marks the devices whose parameters equal the agent's input as its own. */
 void fence_map_mark_own_devices(struct fence_map *map, const struct fence_input *input);
 

@@ -13,6 +13,7 @@
 #include "fence/fence.h"
 #include "fence/fence_monitor.h"
 #include "fence/fence_plugs.h"
+#include "fence/fence_race.h"
 #include "ocf/agent.h"
 
 #define FIRST_POLL_DELAY_MS 250 /* the time between two polls doubles, up to stonith_status_sleep */

@@ -18,6 +18,7 @@
 #include "cloud/api.h"
 #include "cloud/metadata.h"
 #include "cloud/power.h"
+#include "fence/fence_race.h"
 #include "fence_cloud/config.h"
 #include "ocf/agent.h"
 #include "ocf/call.h"

@@ -12,6 +12,7 @@
 
 #include "base/line.h"
 #include "base/num.h"
+#include "fence/fence_race.h"
 #include "http/http.h"
 #include "text/json.h"
 

@@ -29,6 +29,7 @@
 #include "fence/fence_peer.h"
 #include "fence/fence_priority.h"
 #include "fence/fence_quorum.h"
+#include "fence/fence_race.h"
 #include "ocf/agent.h"
 #include "scratch.h"
 #include "simulated-loop.h"
