@@ -22,9 +22,10 @@
 #include "ocf/call.h"
 
 #define ROUND_MS (2LL * (FENCE_TURN_MS + FENCE_TURN_PAUSE_MS))
-#define ASSUMED_DELAY_MS 5000  /* the CIB may be unreadable, or have devices of other agents */
-#define OUTAGE_MEMORY_MS 90000 /* after this long without an attempt, fencing starts afresh */
-#define NEXT_ACTION_MS 5000    /* a queued action begins within this time after the previous one */
+#define ASSUMED_DELAY_MS 5000	/* the CIB may be unreadable, or have devices of other agents */
+#define OUTAGE_MEMORY_MS 90000	/* after this long without an attempt, fencing starts afresh */
+#define NEXT_ACTION_MS 2000	/* a queued action begins within this time after the previous one */
+#define RETRY_PAUSE_MAX_MS 6000 /* between two connection attempts */
 
 /* The contents of a file in the run directory. */
 struct outage_record {
@@ -86,20 +87,32 @@ static bool outage_record_load(const char *path, struct outage_record *ret_recor
 	       !num_parse(rest, now, LLONG_MAX, &ret_record->expires_at_ms);
 }
 
-/* Pacemaker may kill the agent at any time, so the record is kept current. Its delay precedes the next attempt. */
-static void save_outage(const struct fence *fence)
+static void save_outage_for(const struct fence *fence, long long lifetime_ms)
 {
-	const struct fence_race *race = &fence->race;
-	const long long delay_ms =
-		race->rival ? fence_delay_upper_bound_ms(fence->plug_map, race->rival) : 0;
-	const struct outage_record record = {.first_attempt_at_ms = race->first_attempt_at_ms,
-					     .first_turn_at_ms = race->first_turn_at_ms,
-					     .expires_at_ms = clock_ms(CLOCK_MONOTONIC) +
-							      OUTAGE_MEMORY_MS + delay_ms};
+	const struct outage_record record = {.first_attempt_at_ms = fence->race.first_attempt_at_ms,
+					     .first_turn_at_ms = fence->race.first_turn_at_ms,
+					     .expires_at_ms =
+						     clock_ms(CLOCK_MONOTONIC) + lifetime_ms};
 	char path[PATH_MAX];
 
 	if (own_record_path(fence, path))
 		outage_record_save(path, &record);
+}
+
+/*
+ * Pacemaker may kill the agent at any time, so the record is kept current. Its delay precedes the next attempt. A monitor's
+ * record is only for the action that it holds up, and can expire soon as long as further failures renew it.
+ */
+static void save_outage(const struct fence *fence)
+{
+	const struct fence_race *race = &fence->race;
+	long long lifetime_ms = OUTAGE_MEMORY_MS;
+
+	if (race->rival)
+		lifetime_ms += fence_delay_upper_bound_ms(fence->plug_map, race->rival);
+	else if (race->last_failure_at_ms)
+		lifetime_ms = RETRY_PAUSE_MAX_MS + NEXT_ACTION_MS;
+	save_outage_for(fence, lifetime_ms);
 }
 
 static void inherit_outage(struct fence *fence)
@@ -139,38 +152,34 @@ void fence_race_begin(struct fence *fence)
 
 void fence_race_end(struct fence *fence, bool succeeded)
 {
-	struct outage_record record;
 	char path[PATH_MAX];
 
-	if (!own_record_path(fence, path))
-		return;
-	if (!fence->race.is_monitor) {
-		if (succeeded)
-			file_remove(path);
-		return;
-	}
-	/* The record may also be that of an earlier monitor, which Pacemaker has killed. */
-	if (fence->race.outage)
-		save_outage(fence);
-	if (!outage_record_load(path, &record))
-		return;
-	record.expires_at_ms =
-		MIN(record.expires_at_ms, clock_ms(CLOCK_MONOTONIC) + NEXT_ACTION_MS);
-	outage_record_save(path, &record);
+	if (fence->race.is_monitor && fence->race.outage)
+		save_outage_for(fence, NEXT_ACTION_MS);
+	else if (fence->race.rival && succeeded && own_record_path(fence, path))
+		file_remove(path);
 }
 
 void fence_race_note_connection_failure(long long attempted_at_ms, void *data)
 {
+	const long long now = clock_ms(CLOCK_MONOTONIC);
 	struct fence *fence = data;
 	struct fence_race *race = &fence->race;
 
-	if (!race->first_failure_at_ms)
-		race->first_failure_at_ms = attempted_at_ms;
-	race->last_failure_at_ms = clock_ms(CLOCK_MONOTONIC);
-	if (!race->outage &&
-	    race->last_failure_at_ms - race->first_failure_at_ms >= FENCE_OUTAGE_MIN_MS)
+	race->unreachable_ms += now - (race->last_failure_at_ms ?: attempted_at_ms);
+	race->last_failure_at_ms = now;
+	if (!race->outage && race->unreachable_ms >= FENCE_OUTAGE_MIN_MS)
 		race->outage = FENCE_OUTAGE_IN_THIS_ACTION;
 	if (race->outage)
+		save_outage(fence);
+}
+
+void fence_race_note_connection(void *data)
+{
+	struct fence *fence = data;
+
+	fence->race.last_failure_at_ms = 0;
+	if (fence->race.outage)
 		save_outage(fence);
 }
 
@@ -207,8 +216,7 @@ static void start_delay(struct fence *fence)
 	struct fence_race *race = &fence->race;
 	long long delay_ms = c->delay;
 
-	race->preparation_ms =
-		now - race->started_at_ms - (race->last_failure_at_ms - race->first_failure_at_ms);
+	race->preparation_ms = now - race->started_at_ms - race->unreachable_ms;
 	if (race->rival && c->priority_delay) {
 		race->active = find_active_node(fence);
 		race->favoured = choose_favoured_node(fence, race->active);

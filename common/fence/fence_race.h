@@ -29,8 +29,9 @@ struct fence;
 void fence_race_begin(struct fence *fence);
 void fence_race_end(struct fence *fence, bool succeeded);
 
-/* For http_options.on_connection_failure; data is the struct fence. */
+/* For http_options.on_connection_failure and on_connection; data is the struct fence. */
 void fence_race_note_connection_failure(long long attempted_at_ms, void *data);
+void fence_race_note_connection(void *data);
 
 /*
  * Returns the milliseconds until this node may take the target down; 0 if it may now. Call it only once the target is

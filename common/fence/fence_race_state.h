@@ -23,8 +23,9 @@ struct fence_race {
 	enum fence_outage outage;
 	bool has_asked_for_quorum, quorum_decides;
 	long long started_at_ms, first_attempt_at_ms;
-	long long first_failure_at_ms, last_failure_at_ms; /* of connections */
-	long long preparation_ms; /* for the login and the queries, without an outage */
+	long long unreachable_ms;     /* the total time for which connections have failed */
+	long long last_failure_at_ms; /* of a connection; 0 again after one has succeeded */
+	long long preparation_ms;     /* for the login and the queries, without an outage */
 	enum fence_active_node active, favoured; /* the latter by priority_delay */
 	long long delay_ms;			 /* the agent's own */
 	long long delay_ends_at_ms, first_turn_at_ms;

@@ -67,6 +67,7 @@ struct transfer {
 	bool dns_lookup_started;     /* a name lookup has started that libcurl would wait for */
 	long long socket_requested_at_ms; /* 0 until its name lookup has ended */
 	bool has_started_handshake;	  /* so the server has accepted the connection */
+	bool is_reported_as_connected;
 	void (*apply_pins)(struct certificate_pins *pins, SSL_CTX *context); /* or NULL */
 	/* See on_open_socket(). */
 	struct http_session *session;
@@ -481,6 +482,15 @@ static void report_if_unreachable(const struct http_session *http, const struct 
 		http->options.on_connection_failure(since, http->options.trace_data);
 }
 
+static void report_if_connected(const struct http_session *http, struct transfer *t)
+{
+	if (!http->options.on_connection || t->is_reported_as_connected ||
+	    !has_reached_server(http, t))
+		return;
+	t->is_reported_as_connected = true;
+	http->options.on_connection(http->options.trace_data);
+}
+
 static CURLcode on_tls_context(CURL *easy, void *context, void *transfer)
 {
 	struct transfer *t = transfer;
@@ -686,6 +696,8 @@ static struct transfer *http_poll_transfers(struct http_session *http, uint64_t 
 	for (struct transfer *t = http->transfers; t < http->transfers + TRANSFERS_MAX; t++) {
 		if (t->curl_handle && current && !has_reached_server(http, current))
 			report_if_unreachable(http, t);
+		if (t->curl_handle)
+			report_if_connected(http, t);
 		if (t->is_finished && t->curl_result == CURLE_OK && is_unanswered_attempt(t, hash))
 			return t;
 		if (t->is_finished && t != current)

@@ -48,6 +48,8 @@ struct http_options {
 	 * connection is reached, however slow its handshake or response is. May be NULL.
 	 */
 	void (*on_connection_failure)(long long attempted_at_ms, void *data);
+	void (*on_connection)(
+		void *data); /* once for each attempt that reaches the server; may be NULL */
 	void *trace_data;
 };
 

@@ -321,6 +321,7 @@ static int session_open(struct fence *fence)
 	session->config.http_options.request_timeout_ms = (int)c->fence.shell_timeout;
 	session->config.http_options.trace = fence_trace_request;
 	session->config.http_options.on_connection_failure = fence_race_note_connection_failure;
+	session->config.http_options.on_connection = fence_race_note_connection;
 	session->config.http_options.trace_data = fence;
 	session_set_login_cache_path(session, fence);
 	return cloud_open(&session->cloud, fence_cloud_provider(fence->agent, c), &session->config,

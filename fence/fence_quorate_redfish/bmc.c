@@ -46,6 +46,7 @@ int bmc_open(struct bmc *bmc, struct fence *fence, const char *host, const char 
 		.request_timeout_ms = (int)c->fence.shell_timeout,
 		.trace = fence_trace_request,
 		.on_connection_failure = fence_race_note_connection_failure,
+		.on_connection = fence_race_note_connection,
 		.trace_data = fence,
 	};
 	struct connection *connection = &bmc->connection;

@@ -178,6 +178,7 @@ static void connect_to_bmc(struct fence *fence)
 				fence_race_note_connection_failure(first_attempt, fence);
 		}
 	}
+	fence_race_note_connection(fence);
 }
 
 /* An established connection reports no error. If the request or its response is lost, only the timeout helps. */
@@ -803,6 +804,33 @@ static void test_outage_is_forgotten(void **state)
 	assert_int_equal(favoured_sends_at(monitored), 13000);
 }
 
+/* The monitors have ended before the fencing was requested: the first one normally, the second at its timeout. */
+static void test_outage_of_an_earlier_monitor_keeps_the_head_start(void **state)
+{
+	struct split split = {
+		.favoured = {.is_monitoring = true, .healed_at = 4000, .fences_at = 8000},
+		.head_start_ms = 15000};
+
+	assert_int_equal(favoured_sends_at(split), 8000);
+	split.favoured.healed_at = MONITOR_TIMEOUT_MS + SECOND;
+	split.favoured.fences_at = 45000;
+	assert_int_equal(favoured_sends_at(split), 45000);
+}
+
+static void test_time_between_two_failures_is_no_outage(void **state)
+{
+	struct fence_config config = {.plug = "machine"};
+	struct fence fence = {.action = "status", .config = &config};
+
+	fence_race_begin(&fence);
+	for (int i = 0; i < 2; i++) {
+		fence_race_note_connection_failure(simulated_now(), &fence);
+		fence_race_note_connection(&fence);
+		simulated_stall(5 * SECOND);
+	}
+	assert_int_equal(fence.race.outage, FENCE_NO_OUTAGE);
+}
+
 static void test_files_of_release_0_4_are_ignored(void **state)
 {
 	static const char *const keys[] = {"", "right"};
@@ -848,6 +876,8 @@ int main(void)
 		cmocka_unit_test(test_first_turn_allows_for_a_slow_rival),
 		cmocka_unit_test(test_head_start_survives_an_outage_during_a_monitor),
 		cmocka_unit_test(test_outage_is_forgotten),
+		cmocka_unit_test(test_outage_of_an_earlier_monitor_keeps_the_head_start),
+		cmocka_unit_test(test_time_between_two_failures_is_no_outage),
 		cmocka_unit_test(test_files_of_release_0_4_are_ignored),
 		cmocka_unit_test(test_random_splits),
 	};
