@@ -68,6 +68,9 @@ struct fault;
 	FUNCTION(X509_cmp)                                                                         \
 	FUNCTION(X509_STORE_CTX_get0_cert)                                                         \
 	FUNCTION(X509_STORE_CTX_set_error)                                                         \
+	FUNCTION(X509_STORE_CTX_get_num_untrusted)                                                 \
+	FUNCTION(X509_get_issuer_name)                                                             \
+	FUNCTION(X509_NAME_cmp)                                                                    \
 	FUNCTION(X509_verify_cert)                                                                 \
 	FUNCTION(X509_get_subject_name)                                                            \
 	FUNCTION(X509_NAME_get_text_by_NID)                                                        \

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "base/fault.h"
 #include "base/file.h"
@@ -17,23 +18,27 @@
 #define IPV4_NETWORK_BITS 24
 #define IPV6_NETWORK_BITS 64
 
-/* The names of a certificate that could be those of another server. Each is "" if there is none. */
-struct foreign_names {
-	char address[PIN_HOST_MAX];
-	char nearby_address[PIN_HOST_MAX]; /* in the server's network */
-	char sibling_host[PIN_HOST_MAX];   /* a host name in the server's domain */
+#define REFUSAL_ADVICE                                                                                              \
+	", so another machine may be answering; correct the address, or tie the right certificate with " TIE_PREFIX \
+	"HOST"
+
+/* How closely a certificate names the server, in ascending order. */
+enum name_match {
+	NAMES_NOTHING,
+	NAMES_ADDRESS, /* to which the server's host name resolves */
+	NAMES_HOST,
 };
 
 /* What the file says about the presented certificate, and about the server. */
 struct evidence {
 	bool is_pinned, is_tied_to_server;
 	char tied_elsewhere[PIN_HOST_MAX]; /* another address to which it is tied, or "" */
-	bool names_host, names_address;	   /* of the server */
-	struct foreign_names foreign;
+	enum name_match match;
+	char nearby_address[PIN_HOST_MAX]; /* one that it names in the server's network, or "" */
 
 	/* These concern the file's other certificates. */
-	bool other_is_tied_to_server, other_is_untied;
-	bool other_names_host, other_names_address, other_lacks_nearby_address;
+	bool other_is_tied_to_server, other_is_untied, other_lacks_nearby_address;
+	enum name_match best_other_match; /* of the untied pins */
 };
 
 void pins_read(struct certificate_pins *pins, const char *path)
@@ -134,59 +139,6 @@ static void find_tie(const char *text, const char *end, char tie[PIN_HOST_MAX])
 	}
 }
 
-/* Appends a name unless it is a wildcard, or free text such as a product's name. */
-static void add_name(struct buf *names, const char *name, int length)
-{
-	char text[PIN_HOST_MAX];
-	struct inet address;
-
-	(void)snprintf(text, sizeof(text), "%.*s", length, name);
-	if (!inet_parse(text, &address))
-		(void)inet_text_no_prefix(&address, text);
-	if (!strpbrk(text, " *"))
-		buf_addf(names, "%s ", text);
-}
-
-static void add_alternative_name(const struct libcrypto_api *crypto, const GENERAL_NAME *name,
-				 struct buf *names)
-{
-	const unsigned char *bytes;
-	char text[INET_TEXT_MAX];
-	int length;
-
-	if (name->type != GEN_DNS && name->type != GEN_IPADD)
-		return;
-	bytes = crypto->ASN1_STRING_get0_data(name->d.ia5);
-	length = crypto->ASN1_STRING_length(name->d.ia5);
-	if (name->type == GEN_DNS) {
-		add_name(names, (const char *)bytes, length);
-	} else if (length == 4 || length == 16) {
-		const struct inet address =
-			inet_from_bytes(length == 4 ? AF_INET : AF_INET6, bytes);
-
-		buf_addf(names, "%s ", inet_text_no_prefix(&address, text));
-	}
-}
-
-/* Appends the alternative names and the common name, separated by spaces. */
-static void read_names(const struct libcrypto_api *crypto, const X509 *certificate,
-		       struct buf *names)
-{
-	GENERAL_NAMES *list =
-		crypto->X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
-	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)list;
-	char common_name[PIN_HOST_MAX];
-	const int length =
-		crypto->X509_NAME_get_text_by_NID(crypto->X509_get_subject_name(certificate),
-						  NID_commonName, common_name, sizeof(common_name));
-
-	for (int i = 0; i < crypto->OPENSSL_sk_num(stack); i++)
-		add_alternative_name(crypto, crypto->OPENSSL_sk_value(stack, i), names);
-	crypto->GENERAL_NAMES_free(list);
-	if (length > 0)
-		add_name(names, common_name, length);
-}
-
 static bool is_in_network_of(const struct inet *address, const struct pinned_server *server)
 {
 	const bool is_ipv6 = address->family == AF_INET6;
@@ -208,27 +160,74 @@ static bool is_factory_address(const struct inet *address, const struct pinned_s
 	       starts_with(text, "169.254.") || inet_is_ipv6_link_local(address);
 }
 
-/* Returns up to the last two labels after the first: ".example.com" for "bmc.n1.example.com", "" for "bmc". */
-static const char *domain_of(const char *host)
+/* Appends a name unless it identifies no server: a wildcard, a factory default, or free text such as a product's name. */
+static void add_name(const struct pinned_server *server, const char *name, int length,
+		     struct buf *names)
 {
-	const char *last = strrchr(host, '.');
-
-	return last ? memrchr(host, '.', (size_t)(last - host)) ?: last : "";
-}
-
-static bool is_sibling_host(const char *name, const struct pinned_server *server)
-{
+	char text[PIN_HOST_MAX];
 	struct inet address;
 
-	return inet_parse(server->host, &address) && !starts_with(name, "localhost") &&
-	       !strcasecmp(domain_of(name), domain_of(server->host));
+	(void)snprintf(text, sizeof(text), "%.*s", length, name);
+	if (!inet_parse(text, &address)) {
+		if (!is_factory_address(&address, server))
+			buf_addf(names, "%s ", inet_text_no_prefix(&address, text));
+	} else if (!strpbrk(text, " *") &&
+		   !word_is_in_nocase(text, "localhost localhost.localdomain")) {
+		buf_addf(names, "%s ", text);
+	}
 }
 
-static void collect_foreign_names(const char *names, const struct pinned_server *server,
-				  struct foreign_names *foreign)
+static void add_alternative_name(const struct certificate_pins *pins, const GENERAL_NAME *name,
+				 struct buf *names)
 {
-	const bool knows_address = server->addresses[0].family || server->addresses[1].family;
+	const unsigned char *bytes;
+	char text[INET_TEXT_MAX];
+	int length;
 
+	if (name->type != GEN_DNS && name->type != GEN_IPADD)
+		return;
+	bytes = pins->crypto.ASN1_STRING_get0_data(name->d.ia5);
+	length = pins->crypto.ASN1_STRING_length(name->d.ia5);
+	if (name->type == GEN_DNS) {
+		add_name(&pins->server, (const char *)bytes, length, names);
+	} else if (length == 4 || length == 16) {
+		const struct inet address =
+			inet_from_bytes(length == 4 ? AF_INET : AF_INET6, bytes);
+
+		add_name(&pins->server, inet_text_no_prefix(&address, text), INET_TEXT_MAX, names);
+	}
+}
+
+/* Appends the alternative names and the common name, separated by spaces. */
+static void read_names(const struct certificate_pins *pins, const X509 *certificate,
+		       struct buf *names)
+{
+	const struct libcrypto_api *crypto = &pins->crypto;
+	GENERAL_NAMES *list =
+		crypto->X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)list;
+	char common_name[PIN_HOST_MAX];
+	const int length =
+		crypto->X509_NAME_get_text_by_NID(crypto->X509_get_subject_name(certificate),
+						  NID_commonName, common_name, sizeof(common_name));
+
+	for (int i = 0; i < crypto->OPENSSL_sk_num(stack); i++)
+		add_alternative_name(pins, crypto->OPENSSL_sk_value(stack, i), names);
+	crypto->GENERAL_NAMES_free(list);
+	if (length > 0)
+		add_name(&pins->server, common_name, length, names);
+}
+
+static enum name_match match_names(const char *names, const struct pinned_server *server)
+{
+	if (word_is_in_nocase(server->host, names))
+		return NAMES_HOST;
+	return names_contain_address_of(names, server) ? NAMES_ADDRESS : NAMES_NOTHING;
+}
+
+static void find_nearby_address(const char *names, const struct pinned_server *server,
+				char nearby[PIN_HOST_MAX])
+{
 	for (const char *next = names; *next; next += strspn(next, " ")) {
 		const size_t length = strcspn(next, " ");
 		char name[PIN_HOST_MAX];
@@ -236,15 +235,19 @@ static void collect_foreign_names(const char *names, const struct pinned_server 
 
 		(void)snprintf(name, sizeof(name), "%.*s", (int)length, next);
 		next += length;
-		if (inet_parse(name, &address)) {
-			if (is_sibling_host(name, server))
-				(void)STR_CONCAT(foreign->sibling_host, name);
-		} else if (knows_address && !is_factory_address(&address, server)) {
-			(void)STR_CONCAT(foreign->address, name);
-			if (is_in_network_of(&address, server))
-				(void)STR_CONCAT(foreign->nearby_address, name);
-		}
+		if (!inet_parse(name, &address) && is_in_network_of(&address, server))
+			(void)snprintf(nearby, PIN_HOST_MAX, "%s", name);
 	}
+}
+
+/* The CA flag cannot tell an authority from a pin, because many self-signed certificates of BMCs have it. */
+static bool is_authority_of(const struct libcrypto_api *crypto, const X509 *other,
+			    const X509 *presented)
+{
+	const X509_NAME *issuer = crypto->X509_get_issuer_name(presented);
+
+	return !crypto->X509_NAME_cmp(issuer, crypto->X509_get_subject_name(other)) &&
+	       crypto->X509_NAME_cmp(issuer, crypto->X509_get_subject_name(presented));
 }
 
 static void note_own_entry(const struct pinned_server *server, const char *tie,
@@ -258,7 +261,7 @@ static void note_own_entry(const struct pinned_server *server, const char *tie,
 }
 
 static void note_other_entry(const struct certificate_pins *pins, const X509 *other,
-			     const char *tie, struct evidence *evidence)
+			     const X509 *presented, const char *tie, struct evidence *evidence)
 {
 	AUTO_BUF struct buf names = BUF_INIT;
 
@@ -266,12 +269,14 @@ static void note_other_entry(const struct certificate_pins *pins, const X509 *ot
 		evidence->other_is_tied_to_server |= tie_matches(tie, &pins->server);
 		return;
 	}
-	read_names(&pins->crypto, other, &names);
+	read_names(pins, other, &names);
 	evidence->other_is_untied = true;
-	evidence->other_names_host |= word_is_in_nocase(pins->server.host, names.data);
-	evidence->other_names_address |= names_contain_address_of(names.data, &pins->server);
-	evidence->other_lacks_nearby_address |=
-		!word_is_in(evidence->foreign.nearby_address, names.data);
+	evidence->other_lacks_nearby_address |= !word_is_in(evidence->nearby_address, names.data);
+	if (!is_authority_of(&pins->crypto, other, presented)) {
+		const enum name_match match = match_names(names.data, &pins->server);
+
+		evidence->best_other_match = MAX(evidence->best_other_match, match);
+	}
 }
 
 static void gather_evidence(const struct certificate_pins *pins, const X509 *presented,
@@ -284,10 +289,10 @@ static void gather_evidence(const struct certificate_pins *pins, const X509 *pre
 
 	if (!file)
 		return;
-	read_names(&pins->crypto, presented, &names);
-	evidence->names_host = word_is_in_nocase(pins->server.host, names.data);
-	evidence->names_address = names_contain_address_of(names.data, &pins->server);
-	collect_foreign_names(names.data, &pins->server, &evidence->foreign);
+	read_names(pins, presented, &names);
+	evidence->match = match_names(names.data, &pins->server);
+	if (evidence->match == NAMES_NOTHING)
+		find_nearby_address(names.data, &pins->server, evidence->nearby_address);
 	while ((pinned = pins->crypto.PEM_read_X509(file, NULL, NULL, NULL))) {
 		const char *end = pins->file.data + ftell(file);
 		char tie[PIN_HOST_MAX];
@@ -295,7 +300,7 @@ static void gather_evidence(const struct certificate_pins *pins, const X509 *pre
 		find_tie(entry, end, tie);
 		entry = end;
 		if (pins->crypto.X509_cmp(pinned, presented))
-			note_other_entry(pins, pinned, tie, evidence);
+			note_other_entry(pins, pinned, presented, tie, evidence);
 		else
 			note_own_entry(&pins->server, tie, evidence);
 		pins->crypto.X509_free(pinned);
@@ -305,49 +310,39 @@ static void gather_evidence(const struct certificate_pins *pins, const X509 *pre
 }
 
 /*
- * Returns the name that shows an untied certificate to be another server's, or "". A name alone does not, since
- * factory certificates have arbitrary ones. Another certificate must name this server, or the name must be an
- * address in this server's network that distinguishes the certificate from others.
+ * Returns the address of the other server to which the certificate belongs, or "". Factory certificates have
+ * arbitrary names, so a name counts only if it is an address in this server's network that some other one lacks.
  */
-static const char *find_foreign_name(const struct evidence *evidence)
+static const char *find_other_owner(const struct evidence *evidence)
 {
-	if (evidence->names_host)
-		return "";
-	if (evidence->other_names_host && *evidence->foreign.sibling_host)
-		return evidence->foreign.sibling_host;
-	if (evidence->names_address)
-		return "";
-	if (evidence->other_names_host || evidence->other_names_address)
-		return evidence->foreign.address;
-	return evidence->other_lacks_nearby_address ? evidence->foreign.nearby_address : "";
+	if (*evidence->tied_elsewhere)
+		return evidence->tied_elsewhere;
+	return evidence->other_lacks_nearby_address ? evidence->nearby_address : "";
 }
 
 /* Sets the results in `pins`, and returns whether the certificate is the server's pin. */
 static bool accept_as_pin(struct certificate_pins *pins, const struct evidence *evidence)
 {
-	const char *owner = *evidence->tied_elsewhere ? evidence->tied_elsewhere :
-							find_foreign_name(evidence);
+	const char *owner = find_other_owner(evidence);
 
 	*pins->refusal = '\0';
 	pins->is_ambiguous = false;
 	if (!evidence->is_pinned || evidence->is_tied_to_server)
 		return evidence->is_pinned;
-	if (*owner) {
-		(void)snprintf(
-			pins->refusal, sizeof(pins->refusal),
-			"the certificate belongs to %.60s, so another machine may be answering; correct the address or ca_file",
-			owner);
-		return false;
-	}
-	if (evidence->other_is_tied_to_server) {
+	if (*owner)
+		(void)snprintf(pins->refusal, sizeof(pins->refusal),
+			       "the certificate belongs to %.50s" REFUSAL_ADVICE, owner);
+	else if (evidence->other_is_tied_to_server)
 		(void)STR_CONCAT(
 			pins->refusal,
-			"ca_file ties a different certificate to this address, so another machine may be answering; correct the address or ca_file");
-		return false;
-	}
-	pins->is_ambiguous = evidence->other_is_untied && !evidence->names_host &&
-			     !evidence->names_address;
-	return true;
+			"ca_file ties a different certificate to this address" REFUSAL_ADVICE);
+	else if (evidence->best_other_match > evidence->match)
+		(void)STR_CONCAT(
+			pins->refusal,
+			"a different certificate in ca_file names this address" REFUSAL_ADVICE);
+	else
+		pins->is_ambiguous = evidence->other_is_untied && evidence->match == NAMES_NOTHING;
+	return !*pins->refusal;
 }
 
 static struct evidence examine_presented(const struct certificate_pins *pins, X509_STORE_CTX *store)
@@ -377,8 +372,14 @@ static int on_verify_chain(X509_STORE_CTX *store, void *data)
 	const struct certificate_pins *pins = data;
 	const struct evidence evidence = examine_presented(pins, store);
 
-	if (evidence.is_tied_to_server || !*evidence.tied_elsewhere)
-		return pins->crypto.X509_verify_cert(store) > 0;
+	if (evidence.is_tied_to_server || !*evidence.tied_elsewhere) {
+		if (pins->crypto.X509_verify_cert(store) <= 0)
+			return 0;
+		/* A chain without an untrusted certificate means that the pin has only vouched for itself. */
+		if (evidence.is_tied_to_server || !evidence.other_is_tied_to_server ||
+		    pins->crypto.X509_STORE_CTX_get_num_untrusted(store) > 0)
+			return 1;
+	}
 	pins->crypto.X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_UNTRUSTED);
 	return 0;
 }

@@ -5,7 +5,7 @@
  *
  * The file may be shared by several servers, so a certificate that is known to be another server's is refused.
  * A line "# address=HOST[:PORT]" before a certificate ties it to that server. Otherwise its names are the
- * only evidence; see find_foreign_name().
+ * only evidence; see accept_as_pin().
  */
 #pragma once
 
@@ -60,5 +60,8 @@ void pins_note_address(struct certificate_pins *pins, const struct sockaddr *add
 /* Replaces the verification of a context's connections: only a pinned certificate is accepted. */
 void pins_require(struct certificate_pins *pins, SSL_CTX *context);
 
-/* Keeps the verification of the chain, but refuses a certificate that is tied to another server. */
+/*
+ * Keeps the verification of the chain, but refuses a certificate that is tied to another server. If another one
+ * is tied to this server, an untied certificate must come from an authority.
+ */
 void pins_enforce_ties(struct certificate_pins *pins, SSL_CTX *context);
