@@ -39,12 +39,20 @@ bool node_attribute_is_reserved(const char *name)
 	return false;
 }
 
-const char *node_attribute_sanitize(const char *value, char copy[FAULT_REASON_MAX])
+static char *copy_as_ascii(const char *value, char copy[FAULT_REASON_MAX])
 {
 	(void)str_concat(copy, FAULT_REASON_MAX, (const char *const[]){value, NULL});
 	for (char *c = copy; *c; c++)
-		if (*c == '\'' || (unsigned char)*c > '~')
-			*c = *c == '\'' ? '"' : '?';
+		if ((unsigned char)*c > '~')
+			*c = '?';
+	return copy;
+}
+
+const char *node_attribute_sanitize(const char *value, char copy[FAULT_REASON_MAX])
+{
+	for (char *c = copy_as_ascii(value, copy); *c; c++)
+		if (*c == '\'')
+			*c = '"';
 	return copy;
 }
 
@@ -72,7 +80,7 @@ int node_attribute_set_private(const char *name, const char *value, const struct
 {
 	char sanitized[FAULT_REASON_MAX];
 
-	(void)node_attribute_sanitize(value, sanitized);
+	(void)copy_as_ascii(value, sanitized);
 	return update_attribute(pacemaker_cmd_set_private_attribute(name, sanitized, NULL),
 				deadline, NULL);
 }

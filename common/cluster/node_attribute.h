@@ -39,7 +39,7 @@ bool node_attribute_parse_next(char **output, const char **ret_node, const char 
 int node_attribute_set(const char *name, const char *value, const struct deadline *deadline,
 		       struct fault *fault);
 
-/* The same for an attribute that stays out of the CIB, and therefore does not disturb a transition. */
+/* The same for an attribute that stays out of the CIB, and therefore does not disturb a transition. It keeps apostrophes. */
 int node_attribute_set_private(const char *name, const char *value,
 			       const struct deadline *deadline);
 
