@@ -8,10 +8,12 @@
 #include "cli/check/rules.h"
 #include "cli/fencing/devices.h"
 #include "cli/fencing/probe.h"
+#include "cluster/pacemaker.h"
 #include "command/memory.h"
 #include "fence/fence_map.h"
 
 #define PROBES_TIMEOUT_MS 35000 /* for all devices; two silent ones fit */
+#define POWER_OFF_ROOM_MS 15000 /* what a slow power-off needs after the delay */
 
 /* Pacemaker sets have-watchdog when it starts, so a configuration that has never run lacks it. */
 static void rule_watchdog_missing(const struct check_input *input, struct findings *findings)
@@ -378,6 +380,64 @@ static void rule_nodes_share_fence_plug(const struct check_input *input, struct 
 				 findings->use_crmsh ? "crm configure edit %s" :
 						       "pcs stonith update %s PARAMETERS",
 				 device->id.data);
+	}
+}
+
+/* Returns whether Pacemaker requests that action, off or else reboot, from the device for some node. */
+static bool receives_action(const struct fence_map *map, const struct fence_device *device,
+			    bool is_off)
+{
+	for (size_t i = 0; i < map->mapping_count; i++) {
+		const struct plug_mapping *mapping = &map->mappings[i];
+
+		if (mapping->device == device && mapping->can_fence_node &&
+		    (map->fences_by_power_off || mapping->shares_level) == is_off)
+			return true;
+	}
+	return false;
+}
+
+/* Pacemaker extends the timeout by its own delays, but does not know the agent's. */
+static void report_delay_near_timeout(const struct cib *cib, const struct fence_device *device,
+				      const char *timeout_name, struct findings *findings)
+{
+	const long long delay_ms =
+		fence_map_parse_delay_ms(fence_device_param(device, "delay")) +
+		fence_map_parse_delay_ms(fence_device_param(device, "priority_delay"));
+	const char *timeout = fence_device_param(device, timeout_name) ?:
+				      cib_fencing_option(cib, "timeout");
+	const long long timeout_ms = fence_map_parse_delay_ms(timeout) ?:
+					     PACEMAKER_FENCING_TIMEOUT_S * 1000LL;
+
+	if (!delay_ms || timeout_ms - delay_ms >= POWER_OFF_ROOM_MS)
+		return;
+	findings_add(
+		findings,
+		"fence device %s waits up to %g s for delay and priority_delay, and its timeout is %g s: a node that hangs %s",
+		device->id.data, (double)delay_ms / 1000, (double)timeout_ms / 1000,
+		delay_ms >= timeout_ms ? "cannot be fenced after that wait" :
+					 "may not be fenced in time");
+	findings_add_fix(findings,
+			 "crm_resource --resource %s --set-parameter %s --parameter-value %lld",
+			 device->id.data, timeout_name,
+			 delay_ms / 1000 + PACEMAKER_FENCING_TIMEOUT_S);
+}
+
+/* This is only advice, because another device may fence the node, and a template may set the timeout. */
+void rule_fence_timeout_short(const struct check_input *input, struct findings *findings)
+{
+	AUTO_FENCE_MAP struct fence_map map = FENCE_MAP_INIT;
+
+	(void)read_fence_host_maps(&input->cib, &map, NULL);
+	for (size_t i = 0; i < map.device_count; i++) {
+		const struct fence_device *device = &map.devices[i];
+
+		if (receives_action(&map, device, false))
+			report_delay_near_timeout(&input->cib, device, "pcmk_reboot_timeout",
+						  findings);
+		if (receives_action(&map, device, true))
+			report_delay_near_timeout(&input->cib, device, "pcmk_off_timeout",
+						  findings);
 	}
 }
 

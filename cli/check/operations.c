@@ -521,6 +521,7 @@ const struct check_rule advice_rules[] = {
 	{"stopped-monitor-missing", .check_resource = rule_stopped_monitor_missing},
 	{"stop-needs-api", .check_resource = rule_stop_needs_api},
 	{"fencing-unverified", .check_resource = rule_fencing_unverified},
+	{"timeout-short", .check_cluster = rule_fence_timeout_short},
 	{"head-start-short", .check_cluster = rule_head_start_short},
 	{"quorum-device-missing", .check_cluster = rule_quorum_device_missing},
 	{"database-setting-unsafe", .check_resource = rule_mysql_setting_handled},

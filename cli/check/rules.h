@@ -76,6 +76,7 @@ void rule_stock_nginx_binary_replaced(const struct resource_rule_context *check)
 void rule_managed_unit_enabled(const struct resource_rule_context *check);
 void rule_mysql_setting_handled(const struct resource_rule_context *check);
 void rule_fencing_unverified(const struct resource_rule_context *check);
+void rule_fence_timeout_short(const struct check_input *input, struct findings *findings);
 void rule_head_start_short(const struct check_input *input, struct findings *findings);
 void rule_quorum_device_missing(const struct check_input *input, struct findings *findings);
 void rule_certificate_expiring(const struct check_input *input, struct findings *findings);

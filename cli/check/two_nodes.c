@@ -3,11 +3,14 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "fence/fence_input.h"
 #include "cli/check/rules.h"
 #include "cli/cluster/corosync_conf.h"
+#include "command/memory.h"
 #include "fence/fence_delay.h"
 #include "fence/fence_map.h"
 
@@ -49,36 +52,121 @@ static long long head_start_ms(const struct fence_map *map, const char *active, 
 					 fence_delay_of_target(map, active, true, true)));
 }
 
-/* A delay for one particular node could cancel out a priority, so there is no command for that case. */
-static void suggest_longer_head_start(const struct fence_map *map, struct findings *findings)
+static bool device_fences(const struct fence_map *map, const struct fence_device *device,
+			  const char *node)
 {
-	bool has_priority_delay = false;
-	char seconds[16];
+	for (size_t i = 0; i < map->mapping_count; i++)
+		if (map->mappings[i].device == device && map->mappings[i].can_fence_node &&
+		    !strcasecmp(map->mappings[i].node, node))
+			return true;
+	return false;
+}
 
-	(void)snprintf(seconds, sizeof(seconds), "%d", FENCE_HEAD_START_ADVISED_MS / 1000);
+static void suggest_value(const struct fence_device *device, const char *name, const char *value,
+			  struct findings *findings)
+{
+	findings_add_fix(findings,
+			 "crm_resource --resource %s --set-parameter %s --parameter-value %s",
+			 device->id.data, name, value);
+}
+
+/* Suggests the advised head start for a parameter that is shorter or unset. */
+static void suggest_raising(const struct fence_device *device, const char *name, const char *unit,
+			    struct findings *findings)
+{
+	char value[16];
+
+	(void)snprintf(value, sizeof(value), "%d%s", FENCE_HEAD_START_ADVISED_MS / 1000, unit);
+	if (fence_map_parse_delay_ms(fence_device_param(device, name)) <
+	    FENCE_HEAD_START_ADVISED_MS)
+		suggest_value(device, name, value, findings);
+}
+
+/* Suggests deleting the delays that do not depend on a priority, except the one named `kept`. */
+static void suggest_deleting_fixed_delays(const struct fence_device *device, const char *kept,
+					  struct findings *findings)
+{
+	static const char *const names[] = {"delay", "pcmk_delay_base", "pcmk_delay_max"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (strcmp(names[i], kept) != 0 && fence_device_param(device, names[i]))
+			findings_add_fix(findings,
+					 "crm_resource --resource %s --delete-parameter %s",
+					 device->id.data, names[i]);
+}
+
+/* Leaves one delay on each device of the favoured node, and none for its rival. */
+static void suggest_fixed_head_start(const struct fence_map *map, const char *favoured,
+				     const char *rival, struct findings *findings)
+{
+	AUTO_BUF struct buf by_node = BUF_INIT;
+
+	buf_addf(&by_node, "%s:%ds;%s:0s", favoured, FENCE_HEAD_START_ADVISED_MS / 1000, rival);
 	for (size_t i = 0; i < map->device_count; i++) {
 		const struct fence_device *device = &map->devices[i];
-		const char *delay = fence_device_param(device, "priority_delay");
+		const bool fences_rival = device_fences(map, device, rival);
+		const bool uses_agent_delay = !fences_rival && fence_device_param(device, "delay");
+		const char *name = uses_agent_delay ? "delay" : "pcmk_delay_base";
 
-		has_priority_delay = has_priority_delay || delay;
-		if (fence_device_param(device, "delay") ||
-		    fence_device_param(device, "pcmk_delay_base") ||
-		    fence_device_param(device, "pcmk_delay_max"))
-			return;
+		if (!device_fences(map, device, favoured)) {
+			if (fences_rival)
+				suggest_deleting_fixed_delays(device, "", findings);
+			continue;
+		}
+		suggest_deleting_fixed_delays(device, name, findings);
+		if (fences_rival)
+			suggest_value(device, name, buf_text_or_exit(&by_node), findings);
+		else
+			suggest_raising(device, name, uses_agent_delay ? "" : "s", findings);
 	}
-	if (!has_priority_delay) {
+}
+
+/* Returns whether a device has priority_delay. Unless `type` is NULL, only devices with that agent count. */
+static bool uses_priority_delay(const struct fence_map *map, const char *type)
+{
+	for (size_t i = 0; i < map->device_count; i++)
+		if ((!type || !strcmp(map->devices[i].type.data, type)) &&
+		    fence_map_parse_delay_ms(
+			    fence_device_param(&map->devices[i], "priority_delay")))
+			return true;
+	return false;
+}
+
+/* A fixed delay would offset the priority's. Stock agents lack priority_delay, and need the cluster option. */
+static void suggest_priority_head_start(const struct fence_map *map, struct findings *findings)
+{
+	bool all_support_priority_delay = true;
+
+	for (size_t i = 0; i < map->device_count; i++) {
+		suggest_deleting_fixed_delays(&map->devices[i], "", findings);
+		all_support_priority_delay &= uses_priority_delay(map, map->devices[i].type.data);
+	}
+	if (map->priority_delay_ms >= FENCE_HEAD_START_ADVISED_MS)
+		return;
+	if (!all_support_priority_delay) {
 		findings_add_fix(
 			findings,
-			"crm_attribute --name priority-fencing-delay --update %ss   # the main resource also needs a priority",
-			seconds);
+			"crm_attribute --name priority-fencing-delay --update %ds   # the main resource also needs a priority",
+			FENCE_HEAD_START_ADVISED_MS / 1000);
 		return;
 	}
 	for (size_t i = 0; i < map->device_count; i++)
-		if (fence_device_param(&map->devices[i], "priority_delay"))
-			findings_add_fix(
-				findings,
-				"crm_resource --resource %s --set-parameter priority_delay --parameter-value %s",
-				map->devices[i].id.data, seconds);
+		suggest_raising(&map->devices[i], "priority_delay", "", findings);
+}
+
+/* Keeps the kind of head start that the cluster has, and the node that it favours. */
+static void suggest_longer_head_start(const struct fence_map *map, const char *one,
+				      const char *other, struct findings *findings)
+{
+	const long long one_ms = fence_delay_upper_bound_ms(map, one);
+	const long long other_ms = fence_delay_upper_bound_ms(map, other);
+
+	if (map->priority_delay_ms || uses_priority_delay(map, NULL) || (!one_ms && !other_ms))
+		suggest_priority_head_start(map, findings);
+	else if (one_ms >= other_ms)
+		suggest_fixed_head_start(map, one, other, findings);
+	else
+		suggest_fixed_head_start(map, other, one, findings);
 }
 
 void rule_head_start_short(const struct check_input *input, struct findings *findings)
@@ -106,5 +194,5 @@ void rule_head_start_short(const struct check_input *input, struct findings *fin
 		findings,
 		": both nodes are powered off if the first power-off takes longer. Give one node %d s",
 		FENCE_HEAD_START_ADVISED_MS / 1000);
-	suggest_longer_head_start(&map, findings);
+	suggest_longer_head_start(&map, one, other, findings);
 }

@@ -156,13 +156,12 @@ static void expect_floatip(const char *parameters, const char *rules)
 #define TWO_NODE PAIR_NODELIST "quorum {\ntwo_node: 1\n}\n"
 #define NVPAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
 
-/* The devices fence n1 and n2. `expected` lists each piece of advice as RULE:FIXES, where FIXES is their number. */
-static void expect_advice_for_pair(const char *corosync, const char *option, const char *first,
-				   const char *second, const char *expected)
+/* The devices fence n1 and n2, unless their parameters contain a pcmk_host_map. */
+static void advise_pair(const char *corosync, const char *option, const char *first,
+			const char *second, struct findings *advice)
 {
 	CLEANUP(check_input_release) struct check_input input = {.cib_read_at_s = NOW};
-	AUTO_FINDINGS struct findings advice = FINDINGS_INIT;
-	AUTO_BUF struct buf text = BUF_INIT, found = BUF_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
 	const char *const parameters[] = {first, second};
 
 	buf_addf(
@@ -179,7 +178,17 @@ static void expect_advice_for_pair(const char *corosync, const char *option, con
 	buf_adds(&text, "</resources><constraints/></configuration></cib>");
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &input.cib), 0);
 	assert_int_equal(corosync_parse_conf(corosync, &input.corosync_settings), 0);
-	rules_run_table(advice_rules, &input, &advice);
+	rules_run_table(advice_rules, &input, advice);
+}
+
+/* `expected` lists each piece of advice as RULE:FIXES, where FIXES is their number. */
+static void expect_advice_for_pair(const char *corosync, const char *option, const char *first,
+				   const char *second, const char *expected)
+{
+	AUTO_FINDINGS struct findings advice = FINDINGS_INIT;
+	AUTO_BUF struct buf found = BUF_INIT;
+
+	advise_pair(corosync, option, first, second, &advice);
 	for (size_t i = 0; i < advice.count; i++)
 		buf_addf(&found, "%s%s:%zu", i ? " " : "", advice.items[i].rule_name,
 			 advice.items[i].fixes.count);
@@ -200,16 +209,9 @@ static void test_pair_is_advised_a_head_start_and_a_quorum_device(void **state)
 		{"", NVPAIR("delay", "15"), "", enough},
 		{NVPAIR("priority-fencing-delay", "15s"), "", "", enough},
 		{"", five, five, "head-start-short:2 quorum-device-missing:1"},
-		{"", fifteen, five, "head-start-short:2 quorum-device-missing:1"},
 		{"", "", "", "head-start-short:1 quorum-device-missing:1"},
 		{NVPAIR("priority-fencing-delay", "5s"), "", "",
 		 "head-start-short:1 quorum-device-missing:1"},
-		{"", NVPAIR("delay", "20"), NVPAIR("delay", "20"),
-		 "head-start-short:0 quorum-device-missing:1"},
-		{"", NVPAIR("pcmk_delay_max", "30"), "",
-		 "head-start-short:0 quorum-device-missing:1"},
-		{NVPAIR("priority-fencing-delay", "15s"), by_node, by_node,
-		 "head-start-short:0 quorum-device-missing:1"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
@@ -218,6 +220,76 @@ static void test_pair_is_advised_a_head_start_and_a_quorum_device(void **state)
 	expect_advice_for_pair(PAIR_NODELIST "quorum {\ndevice {\nmodel: net\n}\n}\n", "", five,
 			       five, "");
 	expect_advice_for_pair("", "", five, five, "");
+}
+
+#define SET(node, name, value)                                                                     \
+	"crm_resource --resource power-" node " --set-parameter " name " --parameter-value " value \
+	"\n"
+#define DELETE(node, name) "crm_resource --resource power-" node " --delete-parameter " name "\n"
+
+struct pair_remedy {
+	const char *option, *first, *second;
+	const char *commands; /* "" if the rule reports nothing */
+};
+
+static void expect_remedy(const char *corosync, const char *rule, const struct pair_remedy *pair)
+{
+	AUTO_FINDINGS struct findings advice = FINDINGS_INIT;
+	AUTO_BUF struct buf found = BUF_INIT;
+
+	advise_pair(corosync, pair->option, pair->first, pair->second, &advice);
+	for (size_t i = 0; i < advice.count; i++) {
+		const struct finding *item = &advice.items[i];
+
+		for (size_t n = 0; !strcmp(item->rule_name, rule) && n < item->fixes.count; n++)
+			buf_addf(&found, "%s\n", item->fixes.items[n].command);
+	}
+	assert_string_equal(found.data, pair->commands);
+}
+
+static void test_remedy_gives_one_node_the_head_start(void **state)
+{
+	static const char fifteen[] = NVPAIR("priority_delay", "15");
+	static const char by_node[] = NVPAIR("pcmk_delay_base", "n1:0s;n2:20s");
+	static const struct pair_remedy cases[] = {
+		{"", fifteen, "", SET("n2", "priority_delay", "15")},
+		{"", fifteen, NVPAIR("priority_delay", "5"), SET("n2", "priority_delay", "15")},
+		{"", "", NVPAIR("delay", "5"), SET("n2", "delay", "15")},
+		{"", NVPAIR("delay", "20"), NVPAIR("delay", "20"), DELETE("n2", "delay")},
+		{"", NVPAIR("pcmk_delay_base", "5s"), "", SET("n1", "pcmk_delay_base", "15s")},
+		{"", NVPAIR("pcmk_delay_max", "30"), "",
+		 DELETE("n1", "pcmk_delay_max") SET("n1", "pcmk_delay_base", "15s")},
+		{"", NVPAIR("pcmk_host_map", "n1:a;n2:b") NVPAIR("delay", "5"), "",
+		 DELETE("n1", "delay") SET("n1", "pcmk_delay_base", "'n1:15s;n2:0s'")},
+		{"", fifteen, NVPAIR("priority_delay", "15") NVPAIR("delay", "5"),
+		 DELETE("n2", "delay")},
+		{NVPAIR("priority-fencing-delay", "15s"), by_node, by_node,
+		 DELETE("n1", "pcmk_delay_base") DELETE("n2", "pcmk_delay_base")},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+		expect_remedy(TWO_NODE, "head-start-short", &cases[i]);
+}
+
+static void test_agent_delay_must_fit_into_the_timeout(void **state)
+{
+	static const char sixty[] = NVPAIR("priority_delay", "60");
+	static const struct pair_remedy cases[] = {
+		{"", sixty, "", SET("n1", "pcmk_reboot_timeout", "120")},
+		{"", "", NVPAIR("delay", "25") NVPAIR("priority_delay", "25"),
+		 SET("n2", "pcmk_reboot_timeout", "110")},
+		{NVPAIR("stonith-action", "off"), sixty, "", SET("n1", "pcmk_off_timeout", "120")},
+		{NVPAIR("stonith-timeout", "2min"), sixty, sixty, ""},
+		{NVPAIR("stonith-timeout", "2min"),
+		 NVPAIR("delay", "15") NVPAIR("pcmk_reboot_timeout", "20s"), "",
+		 SET("n1", "pcmk_reboot_timeout", "75")},
+		{"", NVPAIR("delay", "60") NVPAIR("pcmk_reboot_timeout", "120"), "", ""},
+		{"", NVPAIR("delay", "45"), NVPAIR("pcmk_reboot_timeout", "10"), ""},
+		{NVPAIR("priority-fencing-delay", "60s"), NVPAIR("pcmk_delay_base", "60s"), "", ""},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+		expect_remedy("", "timeout-short", &cases[i]);
 }
 
 static void test_floatip_rules_depend_on_provider_and_mode(void **state)
@@ -509,6 +581,8 @@ int main(void)
 		cmocka_unit_test(test_computes_effective_corosync_timeouts),
 		cmocka_unit_test(test_rejects_input_that_is_not_a_cib),
 		cmocka_unit_test(test_pair_is_advised_a_head_start_and_a_quorum_device),
+		cmocka_unit_test(test_remedy_gives_one_node_the_head_start),
+		cmocka_unit_test(test_agent_delay_must_fit_into_the_timeout),
 		cmocka_unit_test(test_floatip_rules_depend_on_provider_and_mode),
 		cmocka_unit_test(test_recommended_monitor_timeout_depends_on_depth),
 		cmocka_unit_test(test_warns_if_networkd_would_drop_virtual_ip),
