@@ -13,14 +13,12 @@
 #include "base/text.h"
 
 #define PIN_FILE_MAX (16U << 20) /* bytes */
-#define TIE_PREFIX "# address="
 /* The usual sizes of a management network. */
 #define IPV4_NETWORK_BITS 24
 #define IPV6_NETWORK_BITS 64
 
-#define REFUSAL_ADVICE                                                                                              \
-	", so another machine may be answering; correct the address, or tie the right certificate with " TIE_PREFIX \
-	"HOST"
+#define REFUSAL_ADVICE                                                                             \
+	", so another machine may be answering; correct the address, or tie the right certificate with # address=HOST"
 
 /* How closely a certificate names the server, in ascending order. */
 enum name_match {
@@ -52,9 +50,39 @@ void pins_release(struct certificate_pins *pins)
 	buf_release(&pins->file);
 }
 
+/* Returns the host if the text starts with "# address=HOST", in any case and with any spaces; otherwise NULL. */
+static const char *parse_tie(const char *text)
+{
+	static const char *const parts[] = {"#", "address", "="};
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		if (strncasecmp(text, parts[i], strlen(parts[i])) != 0)
+			return NULL;
+		text += strlen(parts[i]);
+		text += strspn(text, " \t");
+	}
+	return text;
+}
+
+/* Copies the last tie before `end`, or "". */
+static void find_tie(const char *text, const char *end, char tie[PIN_HOST_MAX])
+{
+	*tie = '\0';
+	for (; (text = memchr(text, '#', (size_t)(end - text))); text++) {
+		const char *host = parse_tie(text);
+
+		if (host)
+			(void)snprintf(tie, PIN_HOST_MAX, "%.*s", (int)strcspn(host, " \t\r\n"),
+				       host);
+	}
+}
+
 bool pins_have_ties(const struct certificate_pins *pins)
 {
-	return strstr(pins->file.data, TIE_PREFIX);
+	char tie[PIN_HOST_MAX];
+
+	find_tie(pins->file.data, pins->file.data + pins->file.length, tie);
+	return *tie;
 }
 
 bool pins_load_openssl(struct certificate_pins *pins, const char *curl_tls_version)
@@ -127,16 +155,6 @@ static bool tie_matches(const char *tie, const struct pinned_server *server)
 	return (!tied.port || tied.port == server->port) &&
 	       (!strcasecmp(tied.host, server->host) ||
 		names_contain_address_of(tied.host, server));
-}
-
-/* Copies the last tie in the text that ends with a certificate, or "". */
-static void find_tie(const char *text, const char *end, char tie[PIN_HOST_MAX])
-{
-	*tie = '\0';
-	while ((text = memmem(text, (size_t)(end - text), TIE_PREFIX, strlen(TIE_PREFIX)))) {
-		text += strlen(TIE_PREFIX);
-		(void)snprintf(tie, PIN_HOST_MAX, "%.*s", (int)strcspn(text, " \t\r\n"), text);
-	}
 }
 
 static bool is_in_network_of(const struct inet *address, const struct pinned_server *server)

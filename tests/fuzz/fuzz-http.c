@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Fuzzes the responses of metadata services and the headers of API responses. The parsed parts must
- * lie within the input.
+ * Fuzzes the responses of metadata services, the headers of API responses, and the ties in a file of certificates.
+ * The parsed parts must lie within the input.
  */
 
 #include <errno.h>
@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "http/http.h"
+#include "http/pin.h"
 #include "http/plain_http.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -51,8 +52,20 @@ static void fuzz_headers(const char *bytes, size_t size)
 	demand(seconds >= -1 && seconds <= 86400);
 }
 
+static void fuzz_ties(const char *bytes, size_t size)
+{
+	struct certificate_pins pins = CERTIFICATE_PINS_INIT;
+
+	buf_add(&pins.file, bytes, size);
+	demand(!pins_have_ties(&pins) || memchr(bytes, '=', size));
+	pins_expect_server(&pins, pins.file.data);
+	demand(pins.server.port >= 0 && pins.server.port <= 65535);
+	pins_release(&pins);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+	fuzz_ties((const char *)data, size);
 	fuzz_plain((const char *)data, size);
 	fuzz_headers((const char *)data, size);
 	return 0;
