@@ -14,7 +14,9 @@ from collections import defaultdict
 from pathlib import Path
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*["<](?:\.\.?/)*([^">]+)', re.MULTILINE)
-SOURCE = re.compile(r"(?:(?:^|[\s;&|(){])(?:\.|source)[ \t]+|shellcheck .*\bsource=)((?:\\\n|.)*)", re.MULTILINE)
+COMMENT = re.compile(r"^[ \t]*#(?![ \t]*shellcheck ).*", re.MULTILINE)
+SOURCE = re.compile(r"""(?: (?: ^ | [;&|(){!] | \b(?:if|then|else|elif|do|while|until) | =\S*[ \t] ) [ \t]* (?:\.|source) [ \t]+
+                          | shellcheck\ .*\bsource= ) ((?:\\\n|.)*)""", re.MULTILINE | re.VERBOSE)
 
 
 def git_paths(*arguments: str) -> set[str]:
@@ -31,7 +33,8 @@ def references(path: str) -> set[str]:
     text = Path(path).read_text(errors="replace")
     if path.endswith((".c", ".h")):
         return set(INCLUDE.findall(text))
-    return {name for arguments in SOURCE.findall(text) for name in re.findall(r"[\w.-]+(?![\w./-])", arguments)}
+    arguments = " ".join(SOURCE.findall(COMMENT.sub("", text)))
+    return set(re.findall(r"[\w.-]+(?![\w./-])", arguments))
 
 
 def endings(path: str) -> list[str]:
