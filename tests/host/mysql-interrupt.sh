@@ -59,6 +59,7 @@ content_is_right() {
 	diff <(seq "$last_id" | sed 's/.*/t &\nkeyless &/' | sort) \
 		<(sql "$1" "SELECT CONCAT('t ', id) FROM app.t WHERE node <= 0; SELECT CONCAT('keyless ', what) FROM app.keyless;
 			SHOW TABLES FROM app LIKE 'errant%'" | sort) | head -n 10 | grep . && return 1
+	compgen -G "$WORK/acked.*" >/dev/null || return 0 # only some operations run further clients
 	[[ $(missing "$1") == 0 ]] || { echo "db$1 lacks $(missing "$1") acknowledged rows" && return 1; }
 }
 
