@@ -210,23 +210,27 @@ static int mysql_check_node_order_unchanged(struct call *call, const struct mysq
 }
 
 /*
- * The watcher reads the parameters only when it starts, so it is replaced. If that fails, the monitors try again and
- * report it. A failed reload would stop the database on every node.
+ * The watcher reads the parameters only when it starts, so it is replaced. A missing program does not fail the
+ * reload: that would stop the database on every node, and a restart would not bring the watcher back.
  */
 static int mysql_reload(struct call *call, const void *config, enum role_state state)
 {
 	const struct mysql_config *c = config;
+	int r;
 
 	if (!call->promotable || !c->node_list)
 		return watcher_client_stop(call);
 	/* The next monitor finds out whether a copy is still needed. */
 	if (c->resync == RESYNC_NONE)
 		run_record_store(call, resync_reason, NULL);
-	if (watcher_client_replace_daemon(call)) {
-		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	r = watcher_client_replace_daemon(call);
+	if (r == -ENOENT) {
+		log_line(&call->log, LOG_WARNING,
+			 "%s; a running watcher keeps its previous parameters", call->fault.reason);
 		call->fault = FAULT_INIT;
+		r = 0;
 	}
-	return mysql_check_node_order_unchanged(call, c);
+	return r ? r : mysql_check_node_order_unchanged(call, c);
 }
 
 /* Notifications -------------------------------------------------------------------------------- */
