@@ -231,8 +231,9 @@ check-san: ## run the unit and host tests and the fuzz corpora under ASan and UB
 .PHONY: check-san-built san-programs san-unit-programs
 SAN_SUITES ?= unit host fuzz
 san-programs: all $(call programs,unit $(if $(filter host,$(SAN_SUITES)),host lab)) $(REPLAYERS) $(PRELOADS)
+# lint/test-source-sanitizers takes the same lock, so CI can build these while its tests run.
 san-unit-programs:
-	$(Q)$(MAKE) --no-print-directory DEVELOPER=0 SAN=address,undefined B=$(B)/san-address-undefined SAN_SUITES=unit san-programs
+	$(Q)mkdir -p $(B) && flock $(B)/san.lock $(MAKE) --no-print-directory DEVELOPER=0 SAN=address,undefined B=$(B)/san-address-undefined SAN_SUITES=unit san-programs
 check-san-built: san-programs
 	$(Q)tests/run --tier quick,check,ci $(SAN_SUITES)
 
