@@ -199,6 +199,15 @@ check_link_status.</longdesc>
       <shortdesc lang="en">detect a switch port that does not forward</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>
+    <parameter name="link_tolerance" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">How long the addresses stay on a node whose interface has no carrier, or does
+not forward. A shorter fault stops nothing. Raise it if the resources that
+follow the addresses take long to restart. A port that does not forward is
+tolerated for at least 1.2 s, and a lost route for at least 2.5 s. Units: ms,
+s (the default), min, h, d. Range: 700ms to 10min.</longdesc>
+      <shortdesc lang="en">how long a link fault is tolerated</shortdesc>
+      <content type="string" default="700ms"/>
+    </parameter>
     <parameter name="proto" unique="0" required="0" reloadable="0">
       <longdesc lang="en">When deriving the interface or prefix length from the routes, consider only
 routes of this protocol: kernel, boot, static, dhcp, ra or a number.</longdesc>

@@ -110,7 +110,7 @@ static long long tolerance_ms(const struct situation *s, const struct other_node
 	if (other->silent_since_ms)
 		return MAX(SILENT_NODE_WAIT_MS, s->grace_ms);
 	if (s->level == READINESS_READY)
-		return 0;
+		return s->grace_ms;
 	if (s->level == READINESS_UNABLE && other->is_ready)
 		return MAX(CARRIER_LOSS_TOLERANCE_MS, s->grace_ms);
 	return MAX(PROBLEM_TOLERANCE_MS, s->grace_ms);

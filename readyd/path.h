@@ -21,6 +21,8 @@
 #define PATH_SILENT_AFTER_PROBES 9
 #define PATH_TRIAL_PROBES 5
 #define PATH_FAST_INTERVAL_MS 100
+/* The least time from the first unanswered probe until a path is in doubt. */
+#define PATH_SILENT_AFTER_MS ((PATH_SILENT_AFTER_PROBES - 1LL) * PATH_FAST_INTERVAL_MS)
 
 enum path_state {
 	PATH_UNTESTED, /* there is no witness, or no result yet */

@@ -24,6 +24,10 @@ static void describe_group(const struct watched_resource *resource, struct situa
 		if (member->report.readiness.level != READINESS_READY)
 			situation->grace_ms =
 				MAX(situation->grace_ms, member->check.findings.grace_ms);
+		else if (resource_report_is_suspect(&member->report))
+			situation->grace_ms =
+				MAX(situation->grace_ms,
+				    member->check.findings.grace_ms - PATH_SILENT_AFTER_MS);
 		for (size_t i = 0; i < member->report.path_count; i++)
 			situation->has_doubted_path |= member->report.paths[i].is_in_doubt;
 		is_leaving |= local_facts(member)->failures.is_banned;

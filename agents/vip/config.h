@@ -14,6 +14,8 @@
 struct addr_list;
 struct fault;
 
+#define VIP_LINK_TOLERANCE_MIN_MS 700 /* also the default */
+
 struct vip_config {
 	struct inet_list ip; /* never empty; each prefix length is optional */
 	const char *nic;     /* "eth0", an alternative name, "eth0:label", or NULL */
@@ -38,6 +40,7 @@ struct vip_config {
 	const char *network_namespace;
 	bool check_link_status;
 	bool check_neighbors;
+	long long link_tolerance; /* milliseconds */
 	const char *proto;
 	long table;  /* PARAM_UNSET: the main table */
 	long metric; /* PARAM_UNSET: any metric */

@@ -225,6 +225,18 @@ const struct param vip_params[] = {
 			"check_link_status.",
 	},
 	{
+		CONFIG_PARAM(PARAM_DURATION, link_tolerance),
+		.default_value = "700ms",
+		.min = VIP_LINK_TOLERANCE_MIN_MS,
+		.max = 600000,
+		.reloadable = true,
+		.brief = "how long a link fault is tolerated",
+		.help = "How long the addresses stay on a node whose interface has no carrier, or "
+			"does not forward. A shorter fault stops nothing. Raise it if the resources "
+			"that follow the addresses take long to restart. A port that does not forward "
+			"is tolerated for at least 1.2 s, and a lost route for at least 2.5 s.",
+	},
+	{
 		CONFIG_PARAM(PARAM_STRING, proto),
 		.brief = "routing protocol for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "

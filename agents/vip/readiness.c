@@ -2,6 +2,8 @@
 
 #include "vip/readiness.h"
 
+#include <sys/param.h>
+
 #include "base/line.h"
 #include "neighbor/packet.h"
 #include "ocf/call.h"
@@ -44,7 +46,7 @@ static void check_link(struct net_snapshot *snapshot, int ifindex, const struct 
 				      link_is_up(link) ? READINESS_UNABLE : READINESS_IMPAIRED,
 				      "%s", fault.reason);
 	if (!link_is_up(link))
-		findings->grace_ms = config->network_wait;
+		findings->grace_ms = MAX(findings->grace_ms, config->network_wait);
 	if (findings->link_count < READINESS_LINKS_MAX && link_uses_arp_or_ndp(link))
 		findings->links[findings->link_count++] = (struct readiness_link){
 			.ifindex = ifindex,
@@ -170,10 +172,11 @@ static int check_for_daemon(struct call *call, const struct vip_config *config,
 			    struct link_checks checks, struct readiness_findings *findings)
 {
 	AUTO_NET_SNAPSHOT struct net_snapshot snapshot = NET_SNAPSHOT_INIT;
-	const int r = net_snapshot_take(&snapshot, call, config);
+	int r = net_snapshot_take(&snapshot, call, config);
 
 	if (r)
 		return r;
+	findings->grace_ms = config->link_tolerance;
 	/* The daemon receives the events of the host's namespace only. */
 	if (config->network_namespace) {
 		(void)STR_CONCAT(findings->netns, config->network_namespace);
@@ -183,8 +186,10 @@ static int check_for_daemon(struct call *call, const struct vip_config *config,
 	if (findings->is_serving && has_all_addresses(&snapshot))
 		return vip_check_serving(call, &snapshot, findings);
 	findings->has_lost_address = findings->is_serving;
-	findings->grace_ms = config->network_wait;
-	return check_idle_node(call, config, checks, findings);
+	r = check_idle_node(call, config, checks, findings);
+	if (r || findings->readiness.level != READINESS_READY)
+		findings->grace_ms = MAX(findings->grace_ms, config->network_wait);
+	return r;
 }
 
 int vip_check_readiness(struct call *call, const void *config, enum readiness_occasion occasion,

@@ -346,6 +346,7 @@ static int vip_observe(struct call *call, const void *config, void *observation)
 static struct role_state_verdict vip_decide_state(const void *config, const void *observation,
 						  struct fault *fault)
 {
+	const struct vip_config *c = config;
 	const struct vip_observation *observed = observation;
 	struct role_state_verdict decision = {
 		.state = observed->state,
@@ -355,6 +356,9 @@ static struct role_state_verdict vip_decide_state(const void *config, const void
 
 	if (observed->readiness.level != READINESS_READY)
 		decision.readiness = &observed->readiness;
+	/* The default is not worth a whole monitor interval. */
+	if (c->link_tolerance > VIP_LINK_TOLERANCE_MIN_MS)
+		decision.tolerance_ms = c->link_tolerance;
 	if (observed->vipd_health == VIPD_HEALTHY || observed->state == ROLE_ACTIVE_DEGRADED)
 		return decision;
 	*fault = observed->vipd_fault;

@@ -7,6 +7,7 @@
 
 #include "base/file.h"
 #include "base/line.h"
+#include "base/num.h"
 #include "host/lockfile.h"
 #include "ocf/agent.h"
 #include "ocf/attribute_cache.h"
@@ -18,6 +19,7 @@
 
 /* Set if the start has accepted a problem without the daemon. Release 0.3.0 lists nodes in its value. */
 #define RECORD_KEY_PROBLEM_ACCEPTED "readiness-v1.declined"
+#define RECORD_KEY_PROBLEM_SINCE "readiness-v1.since" /* CLOCK_MONOTONIC, in milliseconds */
 #define UNREADY_NAME_MAX 300
 
 static const char *unready_attribute_name(const struct call *call, char name[UNREADY_NAME_MAX])
@@ -177,11 +179,25 @@ int readiness_admit(struct call *call)
 				 has_problem ? readiness.reason : advice.problem);
 	(void)record_set(&call->run_record, RECORD_KEY_PROBLEM_ACCEPTED,
 			 has_problem && !advice.is_watched && call_local_node_name() ? "?" : NULL);
+	(void)record_set(&call->run_record, RECORD_KEY_PROBLEM_SINCE, NULL);
 	readiness_withdraw(call);
 	return 0;
 }
 
-bool readiness_fails_monitor(struct call *call, struct readiness *readiness)
+/* Returns whether that time has not yet passed since the first monitor that found the problem. */
+static bool is_tolerated(struct call *call, long long tolerance_ms)
+{
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+	long long since_ms;
+	char text[24];
+
+	if (!record_get_number(&call->run_record, RECORD_KEY_PROBLEM_SINCE, 0, now_ms, &since_ms))
+		return now_ms - since_ms < tolerance_ms;
+	(void)num_format((unsigned long long)now_ms, text);
+	return tolerance_ms && !call_store_in_record(call, RECORD_KEY_PROBLEM_SINCE, text);
+}
+
+bool readiness_fails_monitor(struct call *call, struct readiness *readiness, long long tolerance_ms)
 {
 	const bool has_problem = readiness->level != READINESS_READY;
 	const bool was_accepted = record_get(&call->run_record, RECORD_KEY_PROBLEM_ACCEPTED);
@@ -190,6 +206,8 @@ bool readiness_fails_monitor(struct call *call, struct readiness *readiness)
 	/* A probe delays the whole transition, and the recurring monitor follows it. */
 	if (!call->agent->check_readiness || (call->is_probe && call_local_node_name()))
 		return false;
+	if (!has_problem && record_get(&call->run_record, RECORD_KEY_PROBLEM_SINCE))
+		(void)call_store_in_record(call, RECORD_KEY_PROBLEM_SINCE, NULL);
 	advice = readiness_daemon_consult(call, true, has_problem);
 	if (advice.is_leaving)
 		*readiness = (struct readiness){.level = READINESS_READY};
@@ -199,7 +217,8 @@ bool readiness_fails_monitor(struct call *call, struct readiness *readiness)
 		return advice.must_fail;
 	if (was_accepted && !has_problem)
 		(void)call_store_in_record(call, RECORD_KEY_PROBLEM_ACCEPTED, NULL);
-	return readiness->level == READINESS_UNABLE || (has_problem && !was_accepted);
+	return (readiness->level == READINESS_UNABLE || (has_problem && !was_accepted)) &&
+	       !is_tolerated(call, tolerance_ms);
 }
 
 void readiness_report_idle(struct call *call, const void *config)

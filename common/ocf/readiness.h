@@ -32,8 +32,10 @@ int readiness_admit(struct call *call);
 /*
  * For the monitor of a serving instance, whose problems are in *readiness. Adds one that only the daemon can
  * detect, and removes all while the daemon moves the resource. Returns whether the monitor must fail.
+ * Without a daemon, it fails only if consecutive monitors have found a problem for tolerance_ms.
  */
-bool readiness_fails_monitor(struct call *call, struct readiness *readiness);
+bool readiness_fails_monitor(struct call *call, struct readiness *readiness,
+			     long long tolerance_ms);
 
 /*
  * For the recurring monitor of an instance that does not serve. If config is NULL, the node is unable for

@@ -38,7 +38,7 @@ struct readiness_findings {
 	bool holds_address;    /* this host answers for one of the resource's addresses */
 	bool has_lost_address; /* it should, but one is gone; the next monitor would fail */
 	bool retry_is_futile; /* a start would fail on every node, for example because of a conflict */
-	long long grace_ms;    /* for which the problem is tolerated, because it usually ends */
+	long long grace_ms;    /* for which the problem, or a silent link, is tolerated */
 	long long interval_ms; /* between checks, if problems can arise without a network change */
 	char netns[READINESS_NETNS_MAX]; /* of the links; "": the host's */
 	struct readiness_link links[READINESS_LINKS_MAX];

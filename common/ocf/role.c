@@ -742,7 +742,7 @@ static int role_apply_readiness(struct call *call, const void *config,
 
 	if (verdict->readiness)
 		readiness = *verdict->readiness;
-	fails = readiness_fails_monitor(call, &readiness);
+	fails = readiness_fails_monitor(call, &readiness, verdict->tolerance_ms);
 	if (readiness.level != READINESS_READY && (fails || verdict->state == ROLE_ACTIVE)) {
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", readiness.reason);
 		verdict->state = fails ? ROLE_FAILED : ROLE_ACTIVE_DEGRADED;

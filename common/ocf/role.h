@@ -57,6 +57,7 @@ struct role_state_verdict {
 	 * points into the observation. See ocf/readiness.h for their effect on the monitor.
 	 */
 	const struct readiness *readiness;
+	long long tolerance_ms; /* of those problems; see readiness_fails_monitor() */
 };
 
 struct role_ops {

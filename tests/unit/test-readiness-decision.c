@@ -186,6 +186,9 @@ static void test_each_problem_has_its_tolerance(void **state)
 	assert_int_equal(time_to_give_way(s), CARRIER_LOSS_TOLERANCE_MS + 1);
 	s.grace_ms = 5000;
 	assert_int_equal(time_to_give_way(s), 5001);
+	s = serving(READINESS_READY, &other);
+	s.grace_ms = 4200;
+	assert_int_equal(time_to_give_way(s), 4201);
 	assert_int_equal(time_to_give_way(serving(READINESS_IMPAIRED, &other)), 2501);
 	assert_int_equal(time_to_give_way(serving(READINESS_READY, &other)), 1);
 	other.is_ready = false;
