@@ -159,6 +159,8 @@ static const struct skipped_keyword {
 	{{"virtual_router_id", "router_id", "advert_int", "authentication", "unicast_*", "*mcast_*",
 	  "*version", "vrrp_strict", "vrrp_skip_check_adv_addr"},
 	 "Corosync provides cluster membership"},
+	{{"*down_timer_adverts"}, "Corosync provides cluster membership"},
+	{{"interface_up_down_delays"}, "no converted address is on these interfaces"},
 	{{"*mail*", "smtp_*"},
 	 "set to= and from= in /etc/quorate/alert.conf, and enable quorate-alert.timer on every node"},
 	{{"*vmac*", "*garp_extra_if"}, "the addresses use the MAC address of their interface"},
@@ -208,6 +210,19 @@ void line_warn(struct plan *plan, const json_t *line, const char *text)
 {
 	plan_record_warning(plan, line_file_position(line), text);
 	upgrade_conversion_mark(line, MARK_WARNING_ISSUED);
+}
+
+long long line_read_duration_ms(struct plan *plan, const json_t *line, double min_s, double max_s,
+				long long fallback_ms)
+{
+	char *end;
+	const double seconds = strtod(line_word(line, 1), &end);
+
+	if (*line_word(line, 1) && !*end && seconds >= min_s && seconds <= max_s)
+		return (long long)(seconds * 1000 + 0.5);
+	if (line)
+		report_invalid_value(plan, line);
+	return fallback_ms;
 }
 
 void report_invalid_value(struct plan *plan, const json_t *line)

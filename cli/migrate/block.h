@@ -52,6 +52,13 @@ bool line_has_flag(const json_t *line, const char *flag);
 /* Returns the priority of a vrrp_instance, or keepalived's default if it is missing or invalid. */
 int block_vrrp_priority(const json_t *instance);
 
+/*
+ * Returns the line's value, which is in seconds, in milliseconds. Returns the fallback without a line, or after
+ * reporting a value outside the range.
+ */
+long long line_read_duration_ms(struct plan *plan, const json_t *line, double min_s, double max_s,
+				long long fallback_ms);
+
 /* Marks a line as carried over. The lines in its block need their own marks. Accepts NULL. */
 void mark_line_converted(const json_t *line);
 

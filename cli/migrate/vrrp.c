@@ -243,6 +243,7 @@ static void convert_failover_unit_addrs(struct vrrp_failover_unit *unit)
 		unit->rsc_id = vrrp_address_convert(
 			plan, instance, interface_common_to_peers(unit, member), unit->rsc_id);
 		vrrp_garp_convert(unit, member, position);
+		vrrp_delays_convert(unit, member, position);
 		for (size_t i = 1; i < unit->peer_count; i++)
 			vrrp_report_address_diffs(plan, instance, unit->peers[i].instances[member],
 						  unit->peers[i].node);

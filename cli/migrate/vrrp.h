@@ -89,6 +89,9 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 /* Sets the arp_* parameters for one member of the unit on the plan's resources from position `first` on. */
 void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, size_t first);
 
+/* Likewise sets link_tolerance, to the longest link fault that any node's file was configured to survive. */
+void vrrp_delays_convert(const struct vrrp_failover_unit *unit, size_t member, size_t first);
+
 /*
  * Adds the check resources and location rules, and fills in each node's trackers. The rules' scores
  * are always positive, so if only some nodes have a check with a negative weight, their priority is

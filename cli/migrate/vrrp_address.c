@@ -340,10 +340,16 @@ void vrrp_report_address_diffs(struct plan *plan, const json_t *instance, const 
 #define GARP_REFRESH_INTERVAL_MAX_S 86400
 #define GARP_REFRESH_REPEAT_MAX 10
 #define GARP_INTERVAL_MIN_MS 10
+#define ADVERT_INTERVAL_DEFAULT_MS 1000LL
+#define DOWN_TIMER_ADVERTS_DEFAULT 3
+#define DOWN_TIMER_ADVERTS_MAX 100
+#define KEEPALIVED_DELAY_MAX_S 255
+#define LINK_TOLERANCE_DEFAULT_MS 700
+#define LINK_TOLERANCE_MAX_MS 600000
 
 /* Returns the line that is in effect for the instance, or NULL. */
-static const json_t *find_garp_line(struct plan *plan, const struct vrrp_peer *peer, size_t member,
-				    const char *keyword)
+static const json_t *find_instance_setting(struct plan *plan, const struct vrrp_peer *peer,
+					   size_t member, const char *keyword)
 {
 	const json_t *line = block_find_line(peer->instances[member], keyword);
 
@@ -357,7 +363,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 				   const char *keyword, long long fallback, long long max)
 {
 	struct plan *plan = unit->plan;
-	const json_t *line = find_garp_line(plan, unit->peers, member, keyword);
+	const json_t *line = find_instance_setting(plan, unit->peers, member, keyword);
 	long long value = fallback;
 
 	mark_line_converted(line);
@@ -368,7 +374,7 @@ static long long read_garp_setting(const struct vrrp_failover_unit *unit, size_t
 			   line_word(line, 0), max);
 	for (const struct vrrp_peer *peer = unit->peers + 1; peer < unit->peers + unit->peer_count;
 	     peer++) {
-		const json_t *other = find_garp_line(plan, peer, member, keyword);
+		const json_t *other = find_instance_setting(plan, peer, member, keyword);
 
 		if (!strcmp(line_word(other, 1), line_word(line, 1)))
 			mark_line_converted(other);
@@ -420,7 +426,7 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 {
 	struct plan *plan = unit->plan;
 	const char *position = line_file_position(
-		find_garp_line(plan, unit->peers, member, "garp_master_refresh"));
+		find_instance_setting(plan, unit->peers, member, "garp_master_refresh"));
 	const bool minimal = uses_vrrp_min_garp(unit);
 	const long long repeat = read_garp_setting(unit, member, "garp_master_repeat",
 						   minimal ? 1 : GARP_REPEAT_DEFAULT,
@@ -446,4 +452,76 @@ void vrrp_garp_convert(const struct vrrp_failover_unit *unit, size_t member, siz
 			  "%s repeats its announcements at every monitor, not every %lld s",
 			  resource->id, refresh);
 	}
+}
+
+/* Returns the time after which a backup replaces a silent master, or 0 if that is not longer than by default. */
+static long long read_master_down_ms(struct plan *plan, const struct vrrp_peer *peer, size_t member)
+{
+	const json_t *adverts = find_instance_setting(plan, peer, member, "down_timer_adverts");
+	const json_t *interval = block_find_line(peer->instances[member], "advert_int");
+	const long long interval_ms = line_read_duration_ms(
+		plan, interval, 0, KEEPALIVED_DELAY_MAX_S, ADVERT_INTERVAL_DEFAULT_MS);
+	long long count = DOWN_TIMER_ADVERTS_DEFAULT;
+
+	if (adverts && num_parse(line_word(adverts, 1), 1, DOWN_TIMER_ADVERTS_MAX, &count))
+		report_invalid_value(plan, adverts);
+	if (count * interval_ms <= DOWN_TIMER_ADVERTS_DEFAULT * ADVERT_INTERVAL_DEFAULT_MS)
+		return 0;
+	mark_line_converted(adverts);
+	mark_line_converted(interval);
+	return count * interval_ms;
+}
+
+/* Returns the longest down delay of the instance's interface and of those of its addresses. */
+static long long read_down_delay_ms(struct plan *plan, const struct vrrp_peer *peer, size_t member)
+{
+	const json_t *instance = peer->instances[member];
+	AUTO_JSON json_t *devices = json_object();
+	long long longest_ms = 0;
+
+	json_add_to_set(devices, block_keyword_value(instance, "interface"));
+	vrrp_collect_vip_devices(plan, instance, devices);
+	JSON_EACH(block, peer->file_lines) {
+		if (!line_keyword_is(block, "interface_up_down_delays"))
+			continue;
+		JSON_EACH(line, block_children(block)) {
+			long long delay_ms;
+
+			if (!json_object_get(devices, line_word(line, 0)))
+				continue;
+			mark_line_converted(block);
+			mark_line_converted(line);
+			delay_ms = line_read_duration_ms(plan, line, 0, KEEPALIVED_DELAY_MAX_S, 0);
+			longest_ms = MAX(longest_ms, delay_ms);
+			if (*line_word(line, 2))
+				line_warnf(
+					plan, line,
+					"the up delay of %s is not carried over: instead, the readiness daemon holds back a node that keeps failing, for a growing time",
+					line_word(line, 0));
+		}
+	}
+	return longest_ms;
+}
+
+void vrrp_delays_convert(const struct vrrp_failover_unit *unit, size_t member, size_t first)
+{
+	struct plan *plan = unit->plan;
+	long long tolerance_ms = 0;
+
+	for (const struct vrrp_peer *peer = unit->peers; peer < unit->peers + unit->peer_count;
+	     peer++) {
+		const long long master_down_ms = read_master_down_ms(plan, peer, member);
+		const long long down_delay_ms = read_down_delay_ms(plan, peer, member);
+
+		tolerance_ms = MAX(tolerance_ms, MAX(master_down_ms, down_delay_ms));
+	}
+	if (tolerance_ms > LINK_TOLERANCE_MAX_MS)
+		plan_warn(plan, line_file_position(unit->peers->instances[member]),
+			  "link_tolerance is lowered to %d s, the maximum of ocf:quorate:vip",
+			  LINK_TOLERANCE_MAX_MS / 1000);
+	for (size_t i = first; tolerance_ms > LINK_TOLERANCE_DEFAULT_MS && i < plan->resource_count;
+	     i++)
+		plan_add_parameter(plan, &plan->resources[i], "link_tolerance",
+				   plan_sprintf(plan, "%lldms",
+						MIN(tolerance_ms, LINK_TOLERANCE_MAX_MS)));
 }

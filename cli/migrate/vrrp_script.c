@@ -165,15 +165,9 @@ static long long read_duration_ms(const struct track_conversion *track, const ch
 				  long long fallback)
 {
 	const json_t *line = block_find_line(track->definition, keyword);
-	char *end;
-	const double seconds = strtod(line_word(line, 1), &end);
 
 	mark_line_converted(line);
-	if (!*end && seconds >= 0.001 && seconds <= TRACK_DURATION_MAX_S)
-		return (long long)(seconds * 1000 + 0.5);
-	if (line)
-		report_invalid_value(track->plan, line);
-	return fallback;
+	return line_read_duration_ms(track->plan, line, 0.001, TRACK_DURATION_MAX_S, fallback);
 }
 
 static void convert_rise_or_fall(struct track_conversion *track, const char *keyword)

@@ -108,6 +108,7 @@ static void test_migration_converts_keepalived_configurations(void **state)
 	expect("pair");
 	expect("director");
 	expect("scripts");
+	expect("delays");
 }
 
 static void test_migration_converts_ldirectord_configuration(void **state)
