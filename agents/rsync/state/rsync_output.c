@@ -235,6 +235,12 @@ enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partia
 								       OUTCOME_FAILED;
 }
 
+bool rsync_error_is_unreachable_host(const char *error)
+{
+	return !strncmp(error, "ssh: connect to host ", 21) || strstr(error, "timed out") ||
+	       strstr(error, "Connection refused");
+}
+
 bool outcome_has_usable_results(enum sync_outcome outcome)
 {
 	return outcome == OUTCOME_DONE || outcome == OUTCOME_PARTIAL ||

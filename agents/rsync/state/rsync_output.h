@@ -80,6 +80,9 @@ enum sync_outcome {
  */
 enum sync_outcome outcome_from_wait_status(int status, bool stopped, bool partial, bool full);
 
+/* rsync exits as for a refused login if ssh or openssl cannot connect. Returns whether `error` says so. */
+bool rsync_error_is_unreachable_host(const char *error);
+
 /* Returns whether the outcome concerns only some paths, so that the others can be used. */
 bool outcome_has_usable_results(enum sync_outcome outcome);
 

@@ -544,6 +544,8 @@ static void pull_on_exit(int status, bool timed_out, void *data)
 	rsync_output_end(out);
 	outcome = outcome_from_wait_status(status, timed_out, pull->outcome == OUTCOME_PARTIAL,
 					   out->disk_full);
+	if (outcome == OUTCOME_AUTH_FAILED && rsync_error_is_unreachable_host(out->error))
+		outcome = OUTCOME_NETWORK_ERROR;
 	if (WIFSIGNALED(status) && !timed_out && !*out->error)
 		(void)snprintf(out->error, sizeof(out->error), "killed by signal %d",
 			       WTERMSIG(status));
