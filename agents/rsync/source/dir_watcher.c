@@ -325,11 +325,20 @@ static struct watched_dir *inotify_insert_dir(struct dir_watcher *watcher, int p
 	return w;
 }
 
+/* The directory is not listed either, so only a comparison finds its entries. */
+static void inotify_on_watch_failed(struct dir_watcher *watcher, int error, struct changes *report)
+{
+	watcher->status.watch_error = error;
+	if (report)
+		changes_require_full_sync(report);
+}
+
 /*
  * Watches a directory and queues it for listing. If it has already vanished, an event follows. Any other
- * failure leaves it unwatched and sets status.watch_error.
+ * failure leaves it unwatched and sets status.watch_error. `report` is NULL unless its entries are changes.
  */
-static void inotify_watch(struct dir_watcher *watcher, int parent, const char *path, bool report)
+static void inotify_watch(struct dir_watcher *watcher, int parent, const char *path,
+			  struct changes *report)
 {
 	const char *slash = strrchr(path, '/');
 	const char *name = slash ? slash + 1 : path;
@@ -346,7 +355,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 	if (wd < 0) {
 		r = r ? r : -errno;
 		if (r != -ENOENT && r != -ENOTDIR && r != -ELOOP)
-			watcher->status.watch_error = -r;
+			inotify_on_watch_failed(watcher, -r, report);
 		return;
 	}
 	w = inotify_find_dir(watcher, wd);
@@ -361,7 +370,7 @@ static void inotify_watch(struct dir_watcher *watcher, int parent, const char *p
 		w = NULL;
 	}
 	if (!w && !(w = inotify_insert_dir(watcher, parent, name, wd))) {
-		watcher->status.watch_error = ENOMEM;
+		inotify_on_watch_failed(watcher, ENOMEM, report);
 		return;
 	}
 	w->add_entries_to_changes = report || (w->needs_listing && w->add_entries_to_changes);
@@ -384,7 +393,7 @@ static void inotify_free_dirs(struct dir_watcher *watcher)
 static int inotify_start_scan(struct dir_watcher *watcher)
 {
 	watcher->status.watch_error = 0;
-	inotify_watch(watcher, 0, "", false);
+	inotify_watch(watcher, 0, "", NULL);
 	if (watcher->status.watch_error == ENOSPC)
 		return 0;
 	if (watcher->status.watch_error)
@@ -432,7 +441,7 @@ static void inotify_recheck_moved_name(struct dir_watcher *watcher, int parent, 
 	changes_add(changes, S_ISDIR(mode) ? CHANGE_DIRECTORY : CHANGE_FILE, path);
 	top_level_entry_add(watcher, path);
 	if (S_ISDIR(mode))
-		inotify_watch(watcher, parent, path, true);
+		inotify_watch(watcher, parent, path, changes);
 }
 
 static void inotify_on_entry_event(struct dir_watcher *watcher, const struct inotify_event *event,
@@ -458,7 +467,7 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 		changes_add(changes, directory ? CHANGE_DIRECTORY : CHANGE_FILE, path.data);
 	}
 	if (directory && event->mask & (IN_CREATE | IN_MOVED_TO))
-		inotify_watch(watcher, event->wd, path.data, true);
+		inotify_watch(watcher, event->wd, path.data, changes);
 	if (!(event->mask & IN_MOVED_FROM))
 		return;
 	/* A directory that was moved away would keep its watch under the old name. */
@@ -662,7 +671,8 @@ static void dir_watcher_list_next_entry(struct dir_watcher *watcher, struct chan
 		changes_add(changes, entry_is_directory(e) ? CHANGE_DIRECTORY : CHANGE_FILE,
 			    e->path);
 	if (entry_is_directory(e) && !watcher->uses_fanotify)
-		inotify_watch(watcher, listing->wd, e->path, listing->reports_entries);
+		inotify_watch(watcher, listing->wd, e->path,
+			      listing->reports_entries ? changes : NULL);
 	else if (entry_is_directory(e) && listing->reports_entries)
 		fanotify_queue_directory(&watcher->pending_dirs, e->path, changes);
 }

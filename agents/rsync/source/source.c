@@ -500,25 +500,37 @@ static bool announce_with_receipts(struct source *s, const struct changes *chang
 	return true;
 }
 
-static bool changes_include_hard_link(const struct source *s, const struct changes *changes)
+static bool is_hard_link(const struct fs_entry *e)
+{
+	return entry_is_file(e) && e->st.stx_nlink > 1;
+}
+
+static bool changes_include(const struct source *s, const struct changes *changes,
+			    bool (*matches)(const struct fs_entry *e))
 {
 	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
 
 	for (size_t i = 0; i < changes->count; i++)
-		if (!entry_open(s->tracker.top_dir_fd, changes->items[i].path, &e) &&
-		    entry_is_file(&e) && e.st.stx_nlink > 1)
+		if (!entry_open(s->tracker.top_dir_fd, changes->items[i].path, &e) && matches(&e))
 			return true;
 	return false;
 }
 
-/* An event reports only one name of a hard-linked file, so a full comparison finds the others. */
-static bool announce_including_hard_links(struct source *s, const struct changes *changes)
+/*
+ * Adds a full comparison for changes that cause no event: before a symbolic link, whose release may have been
+ * written to unwatched directories, and after a hard-linked file, whose other names have changed too.
+ */
+static bool announce_changes(struct source *s, const struct changes *changes)
 {
 	for (size_t i = 0; i < changes->count; i++)
 		unreplicated_scan_detect_database(s->ctx->unreplicated_scan,
 						  changes->items[i].path);
+	if (source_get_status(s).watcher_status.watch_error &&
+	    changes_include(s, changes, entry_is_symlink) &&
+	    !announce_with_receipts(s, &full_sync_request))
+		return false;
 	return announce_with_receipts(s, changes) &&
-	       (!s->ctx->config->hard_links || !changes_include_hard_link(s, changes) ||
+	       (!s->ctx->config->hard_links || !changes_include(s, changes, is_hard_link) ||
 		announce_with_receipts(s, &full_sync_request));
 }
 
@@ -557,8 +569,7 @@ static void source_announce_non_deletions(struct source *s)
 	}
 	/* Targets recognize a rename only if the deletion of the old name is announced at the same time. */
 	if (present.count && !changes_include_moved_content(s, &present) &&
-	    !present.needs_full_sync && !gone.needs_full_sync &&
-	    announce_including_hard_links(s, &present))
+	    !present.needs_full_sync && !gone.needs_full_sync && announce_changes(s, &present))
 		changes_move(&s->changes, &gone);
 	loop_timer_set(&s->announce_timer, DELETION_DELAY_MS);
 }
@@ -582,7 +593,7 @@ static void source_on_announce_timer(void *data)
 		source_announce_non_deletions(s);
 		return;
 	}
-	if (!announce_including_hard_links(s, &s->changes)) {
+	if (!announce_changes(s, &s->changes)) {
 		loop_timer_set(&s->announce_timer, ANNOUNCE_RETRY_DELAY_MS);
 		return;
 	}
@@ -743,7 +754,7 @@ static bool source_find_open_files(struct source *s)
 static bool source_announce_open_files(struct source *s)
 {
 	if (s->checks_tracked_files)
-		return !s->open_files.count || announce_including_hard_links(s, &s->open_files);
+		return !s->open_files.count || announce_changes(s, &s->open_files);
 	return (!s->open_files.count || announce_with_receipts(s, &s->open_files)) &&
 	       announce_with_receipts(s, &full_sync_request);
 }
