@@ -11,6 +11,7 @@ PATH+=:/usr/libexec/quorate
 # shellcheck source=libexec/recipe-steps
 . recipe-steps
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
+reload_php=/usr/libexec/quorate/reload-php
 
 service=(port=80 check=http)
 # Port 80 may then redirect, and so may the start page.
@@ -25,8 +26,8 @@ pcs -f new.cib property set load-threshold=0%
 
 # Content and web servers
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
-	hooks="/site.conf => $join_conf \"nginx -t\" \"nginx -s reload\" site.conf" source_hooks=true \
-	deletion_guard=trash exclude='*.log' \
+	hooks="/site.conf => $join_conf \"nginx -t\" \"nginx -s reload\" site.conf; /current => $reload_php current" \
+	source_hooks=true deletion_guard=trash exclude='*.log' \
 	op start timeout=60s stop timeout=60s promote timeout=60s demote timeout=60s \
 	monitor interval=10s timeout=20s monitor interval=9s timeout=20s role=Promoted
 pcs -f new.cib resource promotable site meta interleave=true

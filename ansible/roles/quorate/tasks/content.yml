@@ -48,6 +48,6 @@
     # The other nodes run the same command as a hook when they receive the file.
     - name: Install the server block
       ansible.builtin.command:
-        cmd: "{{ quorate_plan.hooks.split('=>', 1)[1] }}"
+        cmd: "{{ quorate_plan.hooks.split(';')[0].split('=>', 1)[1] }}"
         chdir: "{{ quorate_plan.directory }}"
         removes: site.conf

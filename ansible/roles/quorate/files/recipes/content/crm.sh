@@ -11,6 +11,7 @@ PATH+=:/usr/libexec/quorate
 # shellcheck source=libexec/recipe-steps
 . recipe-steps
 join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
+reload_php=/usr/libexec/quorate/reload-php
 
 copy_configuration crm
 add_fence_devices 15 "${power[@]}"
@@ -20,8 +21,8 @@ crm_configure <<END
 property stonith-enabled=true
 
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \
-	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf' source_hooks=true \
-	deletion_guard=trash exclude='*.log' \
+	hooks='/site.conf => $join_conf "nginx -t" "nginx -s reload" site.conf; /current => $reload_php current' \
+	source_hooks=true deletion_guard=trash exclude='*.log' \
 	op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s \
 	op monitor interval=10s timeout=20s op monitor interval=9s timeout=20s role=Promoted
 clone site-clone site meta promotable=true interleave=true
