@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Tests when a copy is fit to be served, and the measure of a target's backlog on which that depends. */
+/* Tests when a copy is fit to be served. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,7 +9,6 @@
 #include <cmocka.h>
 
 #include "rsync/state/currency.h"
-#include "rsync/target/backlog.h"
 
 static const struct currency_facts alone = {
 	.copy = {.has_position = true, .source_has_existed = true}};
@@ -148,55 +147,6 @@ static void copy_that_replaces_the_source_is_current(void **state)
 	assert_true(is_current(CURRENCY_UNPROVEN, &f));
 }
 
-static long long age_at(struct backlog *b, const struct backlog_facts *facts, long long now)
-{
-	backlog_update(b, facts, now);
-	return backlog_age_s(b, now);
-}
-
-static void backlog_waits_for_deferred_paths_and_large_files(void **state)
-{
-	AUTO_CHANGES struct changes deferred = CHANGES_INIT(0);
-	struct backlog_facts f = {.announced_sequence = 5, .deferred_paths = &deferred};
-	struct backlog b = {.since_s = 0};
-
-	assert_int_equal(age_at(&b, &f, 100), 0);
-	changes_add(&deferred, CHANGE_DELETED, "withdrawn");
-	backlog_add_pass(&b, 5, 100);
-	f.large_files_sequence = UINT64_MAX;
-	assert_int_equal(age_at(&b, &f, 110), 10);
-	changes_clear(&deferred);
-	backlog_add_pass(&b, 5, 110);
-	f.large_files_sequence = 5;
-	assert_int_equal(age_at(&b, &f, 120), 20);
-	assert_false(b.has_settled_pass);
-	f.large_files_sequence = UINT64_MAX;
-	assert_int_equal(age_at(&b, &f, 130), 0);
-	assert_true(b.has_settled_pass);
-	/* Idle time does not count. */
-	f.failing = true;
-	assert_int_equal(age_at(&b, &f, 1000), 0);
-	assert_int_equal(age_at(&b, &f, 1040), 40);
-	backlog_reset(&b);
-}
-
-static void backlog_stays_young_under_continuous_writes(void **state)
-{
-	AUTO_CHANGES struct changes deferred = CHANGES_INIT(0);
-	struct backlog_facts f = {.deferred_paths = &deferred, .large_files_sequence = UINT64_MAX};
-	struct backlog b = {.since_s = 0};
-
-	for (long long now = 100; now < 200; now++) {
-		changes_clear(&deferred);
-		changes_add(&deferred, CHANGE_DELETED, now % 2 ? "odd" : "even");
-		backlog_add_pass(&b, f.announced_sequence++, now - 1);
-		assert_in_range(age_at(&b, &f, now), 0, 2);
-	}
-	assert_true(b.has_settled_pass);
-	assert_int_equal(age_at(&b, &f, 240), 43);
-	backlog_reset(&b);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -209,8 +159,6 @@ int main(void)
 		cmocka_unit_test(only_a_best_copy_is_current_after_a_start),
 		cmocka_unit_test(presumption_survives_a_source_that_has_nothing_newer),
 		cmocka_unit_test(copy_that_replaces_the_source_is_current),
-		cmocka_unit_test(backlog_waits_for_deferred_paths_and_large_files),
-		cmocka_unit_test(backlog_stays_young_under_continuous_writes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

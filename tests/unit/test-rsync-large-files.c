@@ -280,7 +280,8 @@ static void test_file_is_blocked_only_if_the_source_responds(void **state)
 		measure(files, ARRAY_SIZE(files));
 		end(running("film"), outcomes[i]);
 		assert_int_equal(facts(w).missing_count, 1);
-		assert_int_equal(facts(w).blocked_count, i == 3);
+		assert_int_equal(facts(w).blocked_count, i >= 2);
+		assert_int_equal(facts(w).arriving_count, i < 2);
 	}
 }
 
@@ -300,6 +301,12 @@ static void test_large_file_waits_for_free_space(void **state)
 	assert_string_equal(facts(w).progress_or_error,
 			    "no space for film: 700 MB needed, 100 MB free");
 	assert_in_range(timer->due_ns, 1, 1000);
+	assert_int_equal(facts(w).blocked_count, 1);
+	room = GB;
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_DIFFERS, NULL);
+	measure(files, 1);
+	assert_non_null(running("film"));
+	assert_int_equal(facts(w).blocked_count, 0);
 }
 
 /* A running transfer reserves its disk space. */
@@ -330,10 +337,24 @@ static void test_reported_sync_position_waits_for_pending_large_file(void **stat
 	measure(&film, 1);
 	begin_pass(w, 9, "");
 	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_MAY_DIFFER, NULL);
+	begin_pass(w, 12, "");
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_MAY_DIFFER, NULL);
 	assert_int_equal(facts(w).applied_sequence, 5);
 	end(running("film"), OUTCOME_DONE);
 	assert_int_equal(facts(w).pending_count, 1);
 	assert_int_equal(facts(w).applied_sequence, 9);
+}
+
+static void test_file_that_is_renamed_in_transit_keeps_holding_the_position(void **state)
+{
+	struct world *w = *state;
+
+	begin_pass(w, 5, "");
+	large_files_add(w->large_files, "film.part", LARGE_FILES_CAUSE_DIFFERS, NULL);
+	begin_pass(w, 9, "film.part");
+	large_files_add(w->large_files, "film", LARGE_FILES_CAUSE_DIFFERS, NULL);
+	assert_int_equal(facts(w).pending_count, 1);
+	assert_int_equal(facts(w).applied_sequence, 5);
 }
 
 /* A file that is gone at the source must not appear here. */
@@ -424,6 +445,7 @@ int main(void)
 		WITH_WORLD(test_large_file_waits_for_free_space),
 		WITH_WORLD(test_space_is_reserved_for_running_transfer),
 		WITH_WORLD(test_reported_sync_position_waits_for_pending_large_file),
+		WITH_WORLD(test_file_that_is_renamed_in_transit_keeps_holding_the_position),
 		WITH_WORLD(test_deleted_large_file_leaves_transfer_queue),
 		WITH_WORLD(test_large_file_queue_overflow_requests_another_sync),
 		WITH_WORLD(test_computes_large_file_size_threshold),

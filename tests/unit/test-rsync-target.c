@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -803,6 +804,228 @@ static void test_deletion_limit_counts_deletions_of_all_syncs_in_last_minute(voi
 	assert_recent_deletions(3, 10);
 }
 
+/* Lets a minute go by, and returns the age of the backlog. */
+static long long backlog_a_minute_later(const struct world *w)
+{
+	uptime += 60;
+	return facts(w).backlog_s;
+}
+
+static void test_large_files_and_waiting_deletions_are_no_backlog(void **state)
+{
+	struct world *w = *state;
+
+	announce(w, "video");
+	scripted_large_files.facts = (struct large_files_status){
+		.pending_count = 500, .missing_count = 500, .arriving_count = 500};
+	ends_deferring("withdrawn");
+	assert_int_equal(backlog_a_minute_later(w), 0);
+	assert_int_equal(facts(w).lag_s, 60);
+}
+
+static void test_few_late_files_are_no_backlog(void **state)
+{
+	struct world *w = *state;
+	char path[16];
+
+	announce(w, "slow");
+	for (int i = 0; i < 10; i++) {
+		assert_int_equal(backlog_a_minute_later(w), 0);
+		(void)snprintf(path, sizeof(path), "%d", i);
+		announce(w, path);
+	}
+	assert_int_equal(backlog_a_minute_later(w), 60);
+}
+
+static void test_failures_and_missed_changes_are_backlog(void **state)
+{
+	struct world *w = *state;
+
+	announce(w, "one");
+	ends_with(OUTCOME_NETWORK_ERROR);
+	assert_int_equal(backlog_a_minute_later(w), 60);
+	fire(retry);
+	ends_with(OUTCOME_DONE);
+	assert_int_equal(backlog_a_minute_later(w), 0);
+	target_on_source_sequence(w->target, ++w->sequence);
+	assert_int_equal(backlog_a_minute_later(w), 60);
+}
+
+static void test_link_that_waits_for_its_release_is_backlog(void **state)
+{
+	struct world *w = *state;
+
+	for (int minutes = 1; minutes <= 2; minutes++) {
+		announce(w, "current");
+		the_pass.runs = false;
+		the_pass.done(&(struct pass_result){.release_link_waits = true}, the_pass.data);
+		assert_int_equal(backlog_a_minute_later(w), 60 * minutes);
+		assert_false(facts(w).compared);
+	}
+}
+
+static void test_only_many_files_that_do_not_fit_disqualify_a_copy(void **state)
+{
+	AUTO_CHANGES struct changes failed = CHANGES_INIT(0);
+	const struct pass_result full = {.outcome = OUTCOME_DISK_FULL, .failed_paths = &failed};
+	struct world *w = *state;
+	char path[16];
+
+	for (int count = 1; count <= 11; count++) {
+		(void)snprintf(path, sizeof(path), "%d", count);
+		changes_add(&failed, CHANGE_FILE, path);
+		announce(w, path);
+		the_pass.runs = false;
+		the_pass.done(&full, the_pass.data);
+		assert_true(facts(w).failing);
+		assert_int_equal(facts(w).failing_completely, count > 10);
+		assert_int_equal(backlog_a_minute_later(w), count > 10 ? 60 : 0);
+	}
+}
+
+static void test_returning_copy_may_lack_a_few_large_files(void **state)
+{
+	struct world *w = *state;
+
+	target_follow(w->target, NULL, NULL);
+	follow(w);
+	scripted_large_files.facts = (struct large_files_status){
+		.pending_count = 11, .missing_count = 11, .arriving_count = 10};
+	assert_false(facts(w).compared || facts(w).only_single_paths_left);
+	ends_deferring("withdrawn");
+	assert_true(facts(w).only_single_paths_left && !facts(w).compared);
+	announce(w, "page");
+	ends_deferring("session");
+	assert_true(facts(w).compared && !facts(w).copy_complete);
+	scripted_large_files.facts.arriving_count++;
+	assert_false(facts(w).compared || facts(w).only_single_paths_left);
+}
+
+#define WALK_SEEDS 200
+#define WALK_STEPS 300
+#define WALK_PATHS 26
+
+/* A source and a copy that only record which announcements are not installed. The paths are "a" to "z". */
+struct walk {
+	struct world *world;
+	unsigned seed, random_state;
+	uint64_t oldest_lacking[WALK_PATHS];  /* 0: the path is up to date */
+	uint64_t oldest_mid_pass[WALK_PATHS]; /* the same since the running pass has started */
+	uint64_t position;
+};
+
+static bool one_in(struct walk *walk, int count)
+{
+	return rand_r(&walk->random_state) % count == 0;
+}
+
+static void walk_change_path(struct walk *walk, bool announcement_is_lost)
+{
+	const int i = rand_r(&walk->random_state) % WALK_PATHS;
+	struct world *w = walk->world;
+
+	if (!walk->oldest_lacking[i])
+		walk->oldest_lacking[i] = w->sequence + 1;
+	if (the_pass.runs && !walk->oldest_mid_pass[i])
+		walk->oldest_mid_pass[i] = w->sequence + 1;
+	if (announcement_is_lost)
+		target_on_source_sequence(w->target, ++w->sequence);
+	else
+		announce(w, (char[]){(char)('a' + i), '\0'});
+}
+
+/* Without `trouble`, the pass defers only the path of the latest announcement, as on a busy source. */
+static void walk_end_pass(struct walk *walk, bool trouble)
+{
+	AUTO_CHANGES struct changes deferred = CHANGES_INIT(0), failed = CHANGES_INIT(0);
+	const bool applied = !trouble || !one_in(walk, 8);
+	struct pass_result result = {.outcome = OUTCOME_NETWORK_ERROR,
+				     .was_full_pass = the_pass.options.full_pass};
+
+	for (int i = 0; applied && i < WALK_PATHS; i++) {
+		const char path[] = {(char)('a' + i), '\0'};
+
+		if (!walk->oldest_lacking[i] ||
+		    (!result.was_full_pass &&
+		     !changes_find(the_pass.options.announced_paths, path)))
+			continue;
+		if (trouble && one_in(walk, 10))
+			changes_add(&failed, CHANGE_FILE, path);
+		else if (trouble ? one_in(walk, 3) :
+				   walk->oldest_lacking[i] + 1 >= walk->world->sequence)
+			changes_add(&deferred, CHANGE_FILE, path);
+		else
+			walk->oldest_lacking[i] = walk->oldest_mid_pass[i];
+	}
+	if (applied) {
+		result.outcome = failed.count ? OUTCOME_PARTIAL : OUTCOME_DONE;
+		result.failed_paths = &failed;
+		result.deferred_paths = &deferred;
+	}
+	memset(walk->oldest_mid_pass, 0, sizeof(walk->oldest_mid_pass));
+	the_pass.runs = false;
+	the_pass.done(&result, the_pass.data);
+}
+
+static void walk_check_position(struct walk *walk)
+{
+	const struct target_status status = facts(walk->world);
+
+	for (int i = 0; i < WALK_PATHS; i++)
+		if (walk->oldest_lacking[i] &&
+		    (status.applied_sequence >= walk->oldest_lacking[i] || status.in_sync))
+			fail_msg("seed %u: the position covers '%c', which is not installed",
+				 walk->seed, 'a' + i);
+	if (status.applied_sequence < walk->position)
+		fail_msg("seed %u: the position has gone back", walk->seed);
+	walk->position = status.applied_sequence;
+}
+
+static void walk_through_trouble(struct walk *walk)
+{
+	for (int step = 0; step < WALK_STEPS; step++, uptime++) {
+		if (one_in(walk, 3))
+			walk_change_path(walk, one_in(walk, 20));
+		else if (the_pass.runs)
+			walk_end_pass(walk, true);
+		else if (retry->is_armed)
+			fire(retry);
+		else if (verify->is_armed && one_in(walk, 5))
+			fire(verify);
+		walk_check_position(walk);
+	}
+}
+
+/* Every pass ends with another change pending, so the target is never in sync. */
+static void walk_with_busy_source(struct walk *walk)
+{
+	for (int step = 0; step < 40; step++, uptime++) {
+		struct target_status status;
+
+		if (retry->is_armed)
+			fire(retry);
+		walk_change_path(walk, false);
+		walk_end_pass(walk, false);
+		walk_check_position(walk);
+		status = facts(walk->world);
+		if (step >= 20 && (status.applied_sequence + 10 < walk->world->sequence ||
+				   status.lag_s > 20 || status.backlog_s > 2 || !status.compared))
+			fail_msg("seed %u: the target makes no progress", walk->seed);
+	}
+}
+
+static void test_position_follows_the_installed_changes_in_random_walks(void **state)
+{
+	for (unsigned seed = 1; seed <= WALK_SEEDS; seed++) {
+		struct walk walk = {.world = *state, .seed = seed, .random_state = seed};
+
+		walk_through_trouble(&walk);
+		walk_with_busy_source(&walk);
+		world_teardown(state);
+		world_setup(state);
+	}
+}
+
 #define WITH_WORLD(test) cmocka_unit_test_setup_teardown(test, world_setup, world_teardown)
 
 int main(void)
@@ -832,6 +1055,13 @@ int main(void)
 		WITH_WORLD(test_deletion_triggers_retry_of_sync_failed_on_full_disk),
 		WITH_WORLD(test_unreadable_paths_are_retried_once_per_interval),
 		WITH_WORLD(test_start_time_of_missed_changes_is_kept_until_full_sync_succeeds),
+		WITH_WORLD(test_large_files_and_waiting_deletions_are_no_backlog),
+		WITH_WORLD(test_few_late_files_are_no_backlog),
+		WITH_WORLD(test_failures_and_missed_changes_are_backlog),
+		WITH_WORLD(test_link_that_waits_for_its_release_is_backlog),
+		WITH_WORLD(test_only_many_files_that_do_not_fit_disqualify_a_copy),
+		WITH_WORLD(test_returning_copy_may_lack_a_few_large_files),
+		WITH_WORLD(test_position_follows_the_installed_changes_in_random_walks),
 		WITH_WORLD(test_new_changes_do_not_reset_retry_backoff),
 		WITH_WORLD(test_deletion_limit_counts_deletions_of_all_syncs_in_last_minute),
 	};

@@ -53,7 +53,7 @@ static void follower_record_complete_copy(struct daemon *d, const struct target_
 	}
 	lineage_set_sequence(&lineage, status->applied_sequence);
 	local_copy_mark_complete(copy, &lineage);
-	copy->state.lacks_blocked_paths = status->only_failed_paths_left;
+	copy->state.lacks_blocked_paths = !status->copy_complete;
 	/* Content that was deleted during the pass must still be noticed. */
 	if (!path_sample_is_mostly_missing(sample, directory))
 		path_sample_take(sample, directory, &d->instance.filter);
@@ -99,7 +99,7 @@ void follower_expect_promotion(struct daemon *d, uint64_t sequence)
 
 /*
  * Records a pass, and ends the outdated state (rsync/daemon/election.c) once the missed change has arrived. A
- * path that keeps failing holds the position back indefinitely, but must not prevent a failover.
+ * large file or a failing path holds the position back, but must not prevent a failover.
  */
 static void update_position_after_pass(struct daemon *d, const struct target_status *status)
 {
@@ -111,7 +111,7 @@ static void update_position_after_pass(struct daemon *d, const struct target_sta
 
 	if (same)
 		follower_set_sequence(d, status->applied_sequence);
-	if (!status->only_failed_paths_left &&
+	if (!status->only_single_paths_left &&
 	    !(missed->generation && same && !position_is_after(missed, own)))
 		return;
 	if (missed->generation)
@@ -322,7 +322,8 @@ bool follower_is_stalled(const struct daemon *d)
 {
 	const struct target_status status = target_get_status(d->local_target);
 
-	return d->follows_source && status.failing_completely && status.lag_s >= LAG_TOLERANCE_S;
+	return d->follows_source && status.failing_completely &&
+	       status.backlog_s >= LAG_TOLERANCE_S;
 }
 
 /* Call when the source has left without a demotion, before follower_update_source(). */

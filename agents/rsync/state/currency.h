@@ -32,7 +32,7 @@ struct currency_facts {
 	/* These count only while a source exists. */
 	bool compared;		/* a comparison with the source has been applied */
 	bool awaits_hooks;	/* hooks are due or running, and none has ended since the start */
-	long long backlog_s;	/* see rsync/target/backlog.h */
+	long long backlog_s;	/* see struct target_status */
 	bool lacks_change;	/* the source has changed a file after this copy's position */
 	bool replication_fails; /* as a whole, not for single paths */
 };

@@ -13,6 +13,7 @@
 void history_release(struct pass_history *history)
 {
 	path_times_release(&history->path_arrival_times);
+	path_times_release(&history->wait_starts);
 	path_times_release(&history->symlink_or_delete_grace_starts);
 	changes_clear(&history->held_deletion_paths);
 	changes_clear(&history->deferred_deletions);

@@ -34,6 +34,8 @@ struct pass_history {
 	struct path_times path_arrival_times; /* in monotonic seconds */
 	struct path_times
 		symlink_or_delete_grace_starts; /* of links and deletions, in monotonic ns */
+	/* since when the last pass's paths have failed, or waited for earlier files; in monotonic ns */
+	struct path_times wait_starts;
 	/* its CHANGE_DELETED entries wait for the administrator */
 	struct changes held_deletion_paths;
 	/* deletions that passed the deletion guard but were deferred */

@@ -5,8 +5,12 @@
  *
  *  - a link whose destination is still incomplete here
  *  - the deletion of the directory to which a deferred or newly announced link currently points
- *  - the deletion of a large file while large files are in transit, since it may have been renamed
+ *  - any deletion while a file that was written before it is outstanding, since that may replace it
  *  - any deletion while the source has changes that it has not announced yet, for the same reason
+ *
+ * Files that are written later hold back nothing, so a busy source cannot starve a deletion. A file that fails is
+ * awaited for FAILED_FILE_WAIT_S, and one in transit for EARLIER_FILE_WAIT_MAX_S. None is awaited on a full disk,
+ * which only deletions can free. A link waits without these limits for a file that does not exist here yet.
  *
  * Waiting for announcements is bounded by pass_options.may_defer_links_and_deletes, since a busy source always has
  * unannounced changes. A pass does not see the source at one instant, so three more rules apply
@@ -16,9 +20,9 @@
  *    have switched the link meanwhile. After a full pass, that pass reads the link again.
  *  - A working link whose change is found by a full pass, or past that bound, has a grace period. It
  *    is not switched for SYMLINK_OR_DELETE_GRACE_MS, so that the announcements of its new destination can arrive.
- *  - So has the deletion of a path that vanished before it could be pulled, since a parent may have been
- *    renamed. If paths vanished or failed during a comparison, this applies to all unannounced deletions:
- *    rsync takes a directory that vanishes before it is read for an empty one.
+ *  - So has every deletion if a path vanished before it could be pulled, since it may have been renamed
+ *    or superseded. If paths vanished or failed during a comparison, this applies to all unannounced
+ *    deletions: rsync takes a directory that vanishes before it is read for an empty one.
  */
 
 #include <errno.h>
@@ -35,6 +39,8 @@
 #include "rsync/target/pass_steps.h"
 
 #define SYMLINK_OR_DELETE_GRACE_MS 2000
+#define FAILED_FILE_WAIT_S 15
+#define EARLIER_FILE_WAIT_MAX_S 600
 
 /*
  * Entries are installed in these phases, so that a symbolic link is installed after the links that
@@ -66,6 +72,8 @@ void cutover_release(struct cutover *cut)
 	changes_clear(&cut->symlink_or_type_handled);
 	changes_clear(&cut->unannounced_deletions);
 	changes_clear(&cut->symlink_targets_to_delete);
+	path_times_release(&cut->awaited_files);
+	path_times_release(&cut->wait_starts);
 	free(TAKE_PTR(cut->resolved_directory));
 	walk_release(&cut->walk);
 }
@@ -97,6 +105,59 @@ static void add_pending_new_paths(struct cutover *cut, const struct changes *cha
 	for (size_t i = 0; i < changes->count; i++)
 		if (changes->items[i].kind != CHANGE_DELETED)
 			add_pending_new_path(cut, changes->items[i].path);
+}
+
+/* Returns since when the path has failed or waited for earlier files, and keeps that for the next pass. */
+static long long start_or_continue_wait(const struct cutover *cut, const char *path)
+{
+	const long long earlier = path_times_get(&cut->wait_starts, path);
+	const long long start = earlier ? earlier : cut->started_ns;
+
+	path_times_set(&cut->ctx->pass_history->wait_starts, path, start, 0);
+	return start;
+}
+
+static void defer_path(struct cutover *cut, enum change_kind kind, const char *path)
+{
+	changes_add(&cut->deferred_paths, kind, path);
+	if (path_times_get(&cut->wait_starts, path))
+		(void)start_or_continue_wait(cut, path);
+}
+
+/* Records a file whose current version has been outstanding since that time. */
+static void add_outstanding_file(struct cutover *cut, const char *path, long long since_ns,
+				 bool failing)
+{
+	AUTO_FREE char *part = strdup(path);
+
+	add_pending_new_path(cut, path);
+	if (!part || (failing && cut->started_ns - since_ns > FAILED_FILE_WAIT_S * NS_PER_SEC))
+		return;
+	for (char *end = strchr(part, '\0');; end = strrchr(part, '/')) {
+		long long known;
+
+		*(end ? end : part) = '\0';
+		known = path_times_get(&cut->awaited_files, part);
+		if (!known || since_ns < known)
+			path_times_set(&cut->awaited_files, part, since_ns, 0);
+		if (!end)
+			return;
+	}
+}
+
+/* Returns whether the change of `path` must wait for an earlier file at or below `scope`. */
+static bool awaits_earlier_file(const struct cutover *cut, const char *path, const char *scope)
+{
+	const struct pass_options *options = cut->options;
+	const long long file_since = path_times_get(&cut->awaited_files, scope);
+	long long start;
+
+	if (!file_since || !options->mid_pass_changes || options->ignore_delete_limits ||
+	    options->disk_was_full || cut->transfer->result->outcome == OUTCOME_DISK_FULL)
+		return false;
+	start = start_or_continue_wait(cut, path);
+	return file_since <= start &&
+	       cut->started_ns - start < EARLIER_FILE_WAIT_MAX_S * NS_PER_SEC;
 }
 
 /*
@@ -205,8 +266,7 @@ static bool add_next_missing_path(struct cutover *cut)
 	const struct changes *set;
 	const struct change *c;
 
-	if (cut->missing_set_index == ARRAY_SIZE(sets) ||
-	    (!cut->transfer->symlink_or_type_changes.count && !cut->deletions->entries.count))
+	if (cut->missing_set_index == ARRAY_SIZE(sets))
 		return false;
 	set = sets[cut->missing_set_index];
 	if (!set || cut->missing_path_index >= set->count) {
@@ -215,22 +275,15 @@ static bool add_next_missing_path(struct cutover *cut)
 		return true;
 	}
 	c = &set->items[cut->missing_path_index++];
-	if (c->kind != CHANGE_DELETED)
-		add_pending_new_path(cut, c->path);
+	if (set == &cut->transfer->skipped_large_files)
+		add_outstanding_file(cut, c->path,
+				     large_files_pass_since_ns(cut->options->large_files), false);
+	else if (c->kind != CHANGE_DELETED)
+		add_outstanding_file(cut, c->path, start_or_continue_wait(cut, c->path), true);
 	if (set == &cut->transfer->retry_paths && cut->pending_new_paths.count > marked &&
 	    may_wait_for_more_files(cut))
 		cut->expects_more_files = true;
 	return true;
-}
-
-/* A large file that exists here, such as a busy log, could defer a deletion indefinitely. */
-static bool has_skipped_new_large_file(const struct cutover *cut)
-{
-	for (size_t i = 0; i < cut->transfer->skipped_large_files.count; i++)
-		if (!transfer_is_large_local_file(cut->transfer,
-						  cut->transfer->skipped_large_files.items[i].path))
-			return true;
-	return false;
 }
 
 /* The cutover replaces history.deferred_deletions with the deletions that it defers. */
@@ -239,13 +292,15 @@ static void plan_deferrals(struct cutover *cut, const char *directory)
 	const struct pass_options *options = cut->options;
 	const struct changes *newer = options->mid_pass_changes;
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
-	struct large_files_status large;
-	const char *path;
+	struct pass_history *history = cut->ctx->pass_history;
+	struct pending_large_file large;
 
 	cut->scanning_symlinks = options->full_pass && cut->unannounced_deletions.count;
 	if (cut->scanning_symlinks)
 		walk_start(&cut->walk, cut->installer->top_fd, "", cut->ctx->filter);
-	changes_clear(&cut->ctx->pass_history->deferred_deletions);
+	changes_clear(&history->deferred_deletions);
+	cut->wait_starts = history->wait_starts;
+	history->wait_starts = (struct path_times){.slots = NULL};
 	changes_add_all(&cut->deferred_paths, &cut->transfer->retry_paths);
 	if (!cut->transfer->symlink_or_type_changes.count && !cut->deletions->entries.count)
 		return;
@@ -260,12 +315,8 @@ static void plan_deferrals(struct cutover *cut, const char *directory)
 		may_wait_for_more_files(cut) &&
 		(cut->transfer->path_vanished || cut->pending_new_paths.count ||
 		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
-	for (size_t i = 0; (path = large_files_next_pending(options->large_files, &i));)
-		add_pending_new_path(cut, path);
-	large = large_files_get_status(options->large_files);
-	/* Do not defer deletions for a failing transfer: it may need the space that they free. */
-	cut->large_files_outstanding = (large.missing_count || has_skipped_new_large_file(cut)) &&
-				       !large.failing;
+	for (size_t i = 0; large_files_next_pending(options->large_files, &i, &large);)
+		add_outstanding_file(cut, large.path, large.since_ns, large.blocked);
 }
 
 enum pass_step cutover_plan(struct sync_pass *p)
@@ -323,6 +374,16 @@ static bool symlink_switch_must_wait(const struct cutover *cut, const struct fs_
 	return symlink_or_delete_in_grace(cut, live->path);
 }
 
+static bool points_to_directory(const struct cutover *cut, const struct fs_entry *link)
+{
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+	bool dangling = false;
+	AUTO_FREE char *destination = resolve_symlink_target(cut, link, &dangling);
+
+	return destination && !entry_open(cut->installer->top_fd, destination, &e) &&
+	       entry_is_directory(&e);
+}
+
 static bool install_must_wait(struct cutover *cut, const struct fs_entry *staged,
 			      const struct fs_entry *live)
 {
@@ -336,13 +397,17 @@ static bool install_must_wait(struct cutover *cut, const struct fs_entry *staged
 		return false;
 	if (symlink_switch_must_wait(cut, live, destination))
 		return true;
+	if (changes_find(&cut->pending_new_paths, destination) ||
+	    awaits_earlier_file(cut, live->path, destination)) {
+		cut->transfer->result->release_link_waits |= points_to_directory(cut, live);
+		return true;
+	}
 	/*
 	 * A full comparison may see the link to a newly deployed directory although it has listed
 	 * only part of that directory.
 	 */
-	return changes_find(&cut->pending_new_paths, destination) ||
-	       (options->may_defer_links_and_deletes && live->st.stx_mode &&
-		(dangling || options->full_pass || cut->expects_more_files));
+	return options->may_defer_links_and_deletes && live->st.stx_mode &&
+	       (dangling || options->full_pass || cut->expects_more_files);
 }
 
 static void try_symlink_or_type_change(struct cutover *cut, const struct change *change,
@@ -362,7 +427,7 @@ static void try_symlink_or_type_change(struct cutover *cut, const struct change 
 		return;
 	if (!entry_open(cut->installer->staging_fd, change->path, &staged) &&
 	    install_must_wait(cut, &staged, &live)) {
-		changes_add(&cut->deferred_paths, CHANGE_FILE, change->path);
+		defer_path(cut, CHANGE_FILE, change->path);
 		add_pending_new_path(cut, change->path);
 		protect_symlink_target(cut, &live);
 		return;
@@ -419,16 +484,29 @@ static bool deletion_may_break_symlink(const struct cutover *cut, const char *ro
 
 static bool deletion_may_be_rename(const struct cutover *cut, const char *root)
 {
-	/* A large file that replaces a directory has not vanished. */
 	if (!cut->options->mid_pass_changes || cut->options->ignore_delete_limits ||
-	    cut->deletions->replaced_by_deployment ||
-	    changes_find(&cut->transfer->skipped_large_files, root))
+	    cut->deletions->replaced_by_deployment)
 		return false;
-	if (!changes_has(&cut->transfer->requested_paths, CHANGE_DELETED, root) ||
+	if (cut->transfer->path_vanished ||
 	    (cut->comparison->had_skips &&
 	     changes_has(&cut->unannounced_deletions, CHANGE_DELETED, root)))
 		start_symlink_or_delete_grace(cut, root);
 	return symlink_or_delete_in_grace(cut, root);
+}
+
+static bool deletion_must_wait(const struct cutover *cut, const char *root, const char *path)
+{
+	/* A large file that replaces a directory has not vanished, and cannot arrive before the deletion. */
+	const bool makes_way = changes_find(&cut->transfer->skipped_large_files, root);
+
+	if ((!makes_way && deletion_may_be_rename(cut, root)) || cut->expects_more_files ||
+	    changes_find_topmost_covering(&cut->needed_by_old_symlinks, path) ||
+	    deletion_may_break_symlink(cut, root))
+		return true;
+	if (makes_way || !awaits_earlier_file(cut, root, ""))
+		return false;
+	cut->transfer->result->deletions_awaiting_files += !strcmp(path, root);
+	return true;
 }
 
 static void remove_path_or_defer(struct cutover *cut, const char *path)
@@ -440,13 +518,8 @@ static void remove_path_or_defer(struct cutover *cut, const char *path)
 	if (!root)
 		return;
 	if (root->kind == CHANGE_DELETED) {
-		if (deletion_may_be_rename(cut, root->path) || cut->expects_more_files ||
-		    changes_find_topmost_covering(&cut->needed_by_old_symlinks, path) ||
-		    deletion_may_break_symlink(cut, root->path) ||
-		    (cut->large_files_outstanding &&
-		     !changes_find(&cut->transfer->skipped_large_files, root->path) &&
-		     transfer_is_large_local_file(cut->transfer, path)))
-			changes_add(&cut->deferred_paths, CHANGE_DELETED, root->path);
+		if (deletion_must_wait(cut, root->path, path))
+			defer_path(cut, CHANGE_DELETED, root->path);
 		else if ((r = installer_remove_path(
 				  in, path, changes_find(&cut->transfer->moved_files, path))) > 0)
 			path_times_drop(&cut->ctx->pass_history->path_arrival_times, path);
@@ -455,6 +528,8 @@ static void remove_path_or_defer(struct cutover *cut, const char *path)
 	}
 	if (changes_find(&cut->deferred_paths, root->path))
 		changes_add(&cut->ctx->pass_history->deferred_deletions, CHANGE_DELETED, path);
+	else if (!strcmp(path, root->path))
+		path_times_drop(&cut->ctx->pass_history->symlink_or_delete_grace_starts, path);
 }
 
 enum pass_step cutover_apply(struct sync_pass *p)

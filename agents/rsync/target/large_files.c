@@ -26,6 +26,12 @@
 #define LARGE_FILES_PAUSE_DELAY_MS 1000
 #define LARGE_FILES_SLOT_COUNT 2 /* for files up to and above LARGE_FILES_HUGE_THRESHOLD */
 
+/* The start of a pass. */
+struct pass_mark {
+	uint64_t sequence; /* of the last fully applied change message */
+	long long at_ns;   /* monotonic; 0: no mark */
+};
+
 struct large_file {
 	char *path, *renamed_from;
 	enum large_files_queue_cause queue_reason;
@@ -39,10 +45,8 @@ struct large_file {
 	bool needs_transfer; /* in size or time, so that its content must be transferred */
 	bool added_in_latest_pass;
 	bool missing, blocked; /* see struct large_files_status */
-	uint64_t
-		sequence_when_queued; /* large_files.sequence_at_pass_start when it was first added */
-	/* and when it was added during its transfer; otherwise UINT64_MAX */
-	uint64_t sequence_when_requeued;
+	struct pass_mark queued;
+	struct pass_mark requeued; /* the first pass that has added it since its transfer started */
 	unsigned failures;
 	bool start_failed; /* `error` says why its transfer could not start */
 	struct deadline retry_at;
@@ -62,7 +66,7 @@ struct large_files {
 	void (*on_status_change)(bool overflowed, void *data);
 	void *callback_data;
 	struct pass_options pass_options; /* of the latest pass */
-	uint64_t sequence_at_pass_start; /* the last fully applied change message when it started */
+	struct pass_mark pass_mark;
 	bool paused, overflowed;
 	struct large_file *items[LARGE_FILES_QUEUED_MAX];
 	size_t count;
@@ -186,17 +190,17 @@ static void on_file_done(const struct pass_result *result, void *data)
 	slot->pass = NULL;
 	if (outcome_has_usable_results(result->outcome))
 		free(TAKE_PTR(file->renamed_from));
-	file->blocked = file->failures && result->outcome == OUTCOME_PARTIAL;
+	file->blocked = file->failures && outcome_has_usable_results(result->outcome);
 	/* The first failure is not reported: a file that changed while it was read arrives next time. */
 	if (result->outcome != OUTCOME_DONE)
 		schedule_retry(file, result->failure_reason, file->failures);
-	else if (file->sequence_when_requeued == UINT64_MAX)
+	else if (!file->requeued.at_ns)
 		large_files_remove(queue, large_files_find(queue, file->path));
 	else
 		*file = (struct large_file){.path = file->path,
 					    .queue_reason = file->queue_reason,
 					    .added_in_latest_pass = file->added_in_latest_pass,
-					    .sequence_when_queued = file->sequence_when_requeued};
+					    .queued = file->requeued};
 	loop_timer_set(&queue->run_queue_timer, 0);
 	queue->on_status_change(false, queue->callback_data);
 }
@@ -253,16 +257,17 @@ static void large_files_start_transfer(struct large_file_transfer *slot, struct 
 		.change_unannounced = file->queue_reason == LARGE_FILES_CAUSE_VERIFY};
 	changes_clear(&slot->paths_to_sync);
 	changes_add(&slot->paths_to_sync, CHANGE_FILE, file->path);
-	file->sequence_when_requeued = UINT64_MAX;
+	file->requeued.at_ns = 0;
 	if (ensure_space(slot, file, &fault) ||
 	    pass_start(slot->queue->ctx, &options, on_file_done, slot, &slot->pass, &fault)) {
 		schedule_retry(file, fault.reason, true);
-		file->start_failed = true;
+		file->start_failed = file->blocked = true;
 		return;
 	}
-	if (file->start_failed)
+	if (file->start_failed) {
 		*file->error = '\0';
-	file->start_failed = false;
+		file->start_failed = file->blocked = false;
+	}
 	slot->file = file;
 }
 
@@ -399,7 +404,7 @@ void large_files_add(struct large_files *queue, const char *path,
 					    .queue_reason = cause,
 					    .missing = queue->pass_options.full_pass ||
 						       !large_files_local_size(queue, path),
-					    .sequence_when_queued = queue->sequence_at_pass_start};
+					    .queued = queue->pass_mark};
 		queue->items[queue->count++] = file;
 	}
 	if (file->queue_reason != cause)
@@ -407,7 +412,8 @@ void large_files_add(struct large_files *queue, const char *path,
 	if (file->size_lookup == LARGE_FILE_SIZE_KNOWN && file != queue->transfers[0].file &&
 	    file != queue->transfers[1].file)
 		file->size_lookup = LARGE_FILE_SIZE_UNKNOWN;
-	file->sequence_when_requeued = queue->sequence_at_pass_start;
+	if (!file->requeued.at_ns)
+		file->requeued = queue->pass_mark;
 	file->added_in_latest_pass = true;
 	file->retry_at.at_ns = 0;
 	loop_timer_set(&queue->run_queue_timer, 0);
@@ -426,12 +432,18 @@ void large_files_before_pass(struct large_files *queue, const struct pass_option
 	if (!queue)
 		return;
 	queue->pass_options = *options;
-	queue->sequence_at_pass_start = sequence;
+	queue->pass_mark = (struct pass_mark){sequence, clock_ns(CLOCK_MONOTONIC)};
 	for (size_t i = queue->count; i--;) {
-		queue->items[i]->added_in_latest_pass = false;
-		if (changes_has(options->announced_paths, CHANGE_DELETED, queue->items[i]->path) ||
-		    changes_find_removed_parent(options->announced_paths, queue->items[i]->path))
-			large_files_remove(queue, i);
+		struct large_file *file = queue->items[i];
+
+		file->added_in_latest_pass = false;
+		if (!changes_has(options->announced_paths, CHANGE_DELETED, file->path) &&
+		    !changes_find_removed_parent(options->announced_paths, file->path))
+			continue;
+		/* It may have been renamed, so the files of this pass take its place in the order. */
+		if (file->queued.at_ns < queue->pass_mark.at_ns)
+			queue->pass_mark = file->queued;
+		large_files_remove(queue, i);
 	}
 	if (queue->ctx->config->bwlimit)
 		loop_timer_set(&queue->pause_timer, LARGE_FILES_PAUSE_DELAY_MS);
@@ -448,22 +460,31 @@ void large_files_after_pass(struct large_files *queue, bool compared)
 	large_files_pause(queue, false);
 }
 
-const char *large_files_next_pending(const struct large_files *queue, size_t *index)
+bool large_files_next_pending(const struct large_files *queue, size_t *index,
+			      struct pending_large_file *ret_file)
 {
 	while (queue && *index < queue->count) {
 		const struct large_file *file = queue->items[(*index)++];
 
+		*ret_file =
+			(struct pending_large_file){file->path, file->queued.at_ns, file->blocked};
 		if (file->needs_transfer || file->queue_reason != LARGE_FILES_CAUSE_VERIFY)
-			return file->path;
+			return true;
 	}
-	return NULL;
+	return false;
+}
+
+long long large_files_pass_since_ns(const struct large_files *queue)
+{
+	return queue->pass_mark.at_ns;
 }
 
 size_t large_files_pending_count(const struct large_files *queue)
 {
 	size_t pending = queue && queue->overflowed;
+	struct pending_large_file file;
 
-	for (size_t i = 0; large_files_next_pending(queue, &i);)
+	for (size_t i = 0; large_files_next_pending(queue, &i, &file);)
 		pending++;
 	return pending;
 }
@@ -476,16 +497,16 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 	struct large_files_status status = {.pending_count = large_files_pending_count(queue),
 					    .missing_count = queue && queue->overflowed,
 					    .applied_sequence = UINT64_MAX};
+	struct pending_large_file next;
 	char size[DISK_SIZE_TEXT_MAX];
 
-	for (size_t i = 0; queue && large_files_next_pending(queue, &i);) {
+	for (size_t i = 0; queue && large_files_next_pending(queue, &i, &next);) {
 		const struct large_file *pending = queue->items[i - 1];
 
-		status.applied_sequence =
-			MIN(status.applied_sequence, pending->sequence_when_queued);
+		status.applied_sequence = MIN(status.applied_sequence, pending->queued.sequence);
 		status.missing_count += pending->missing;
-		status.blocked_count += pending->missing && pending->blocked &&
-					!pending->start_failed;
+		status.arriving_count += pending->missing && !pending->blocked;
+		status.blocked_count += pending->blocked;
 	}
 	if (file && file->needs_transfer && file->size)
 		(void)snprintf(status.progress_or_error, sizeof(status.progress_or_error),
@@ -499,7 +520,6 @@ struct large_files_status large_files_get_status(const struct large_files *queue
 	for (size_t i = 0; queue && i < queue->count; i++)
 		if (*queue->items[i]->error) {
 			status.failing = true;
-			status.start_failed = status.start_failed || queue->items[i]->start_failed;
 			memcpy(status.progress_or_error, queue->items[i]->error,
 			       sizeof(status.progress_or_error));
 		}

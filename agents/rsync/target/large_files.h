@@ -7,11 +7,11 @@
  * source, and the smallest goes first. Files above LARGE_FILES_HUGE_THRESHOLD use a second transfer slot,
  * so that they do not delay the others. A file that does not fit on the disk is reported
  * before its transfer starts, and retried when there is space. An outstanding file holds back the
- * copy's position. It makes the copy incomplete only while it is missing; see large_files_status.
+ * copy's position and later deletions (rsync/target/cutover.c).
  *
  * A pass that creates hard links skips nothing (transfer_file_size_limit()).
  * mode=snapshot does not use this, since a snapshot appears only when it is complete. All functions except
- * large_files_add() accept NULL, which has no files and no limit.
+ * large_files_add() and large_files_pass_since_ns() accept NULL, which has no files and no limit.
  */
 #pragma once
 
@@ -35,10 +35,10 @@ struct large_files_status {
 	 * others merely lag, like a log that grows during each transfer.
 	 */
 	size_t missing_count;
-	size_t blocked_count; /* missing files that keep failing although the source responds */
+	size_t arriving_count; /* missing files that are not blocked */
+	size_t blocked_count; /* outstanding files that do not fit, or keep failing although the source responds */
 	uint64_t applied_sequence;   /* if there are any: the last fully applied change message */
 	bool failing;		     /* a file cannot be transferred; see `progress_or_error` */
-	bool start_failed;	     /* its transfer could not start, typically for lack of space */
 	char progress_or_error[160]; /* or "" */
 };
 
@@ -80,8 +80,18 @@ void large_files_cancel_path(struct large_files *queue, const char *path);
 
 size_t large_files_pending_count(const struct large_files *queue);
 
-/* Iterates over the outstanding files, from *index = 0. Returns NULL at the end. */
-const char *large_files_next_pending(const struct large_files *queue, size_t *index);
+struct pending_large_file {
+	const char *path;
+	long long since_ns; /* the monotonic time at which the pass that queued it started */
+	bool blocked;
+};
+
+/* Iterates over the outstanding files, from *index = 0. Returns false at the end. */
+bool large_files_next_pending(const struct large_files *queue, size_t *index,
+			      struct pending_large_file *ret_file);
+
+/* Returns the `since_ns` of the files that the running pass will queue. */
+long long large_files_pass_since_ns(const struct large_files *queue);
 
 /* Progress is measured from the size of the unfinished file on disk. */
 struct large_files_status large_files_get_status(const struct large_files *queue);

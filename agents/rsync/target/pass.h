@@ -85,6 +85,8 @@ struct pass_result {
 	const struct changes *failed_paths;
 	bool comparison_incomplete; /* an error concerns paths that only a full pass can find again */
 	bool symlink_or_delete_waiting; /* a deferred path only waits for its grace period to end */
+	size_t deletions_awaiting_files; /* deferred paths that only wait for earlier files */
+	bool release_link_waits; /* a link to a directory is deferred until files in its new one arrive */
 	size_t withheld_deletions; /* over a limit, also conflict_limit; wait for the administrator */
 	uint64_t source_path_count; /* 0 if unknown */
 	bool found_differences;	    /* a full pass found something to do */

@@ -13,6 +13,7 @@
 #include "rsync/state/changes.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
+#include "rsync/state/path_times.h"
 #include "rsync/state/replaced.h"
 #include "rsync/target/install.h"
 #include "rsync/target/pass.h"
@@ -175,7 +176,10 @@ struct cutover {
 	struct dir_walk walk;
 	bool scanning_symlinks; /* `walk` searches for such links */
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
-	bool large_files_outstanding;
+	/* since when the oldest file at or below a path has been outstanding; "" is the top directory */
+	struct path_times awaited_files;
+	struct path_times
+		wait_starts; /* taken from the history, which gets back those that still apply */
 	size_t unannounced_root_index;
 	size_t missing_set_index, missing_path_index; /* in the paths that have not arrived */
 
@@ -271,7 +275,6 @@ enum pass_step transfer_confirm_gone_on_source(struct sync_pass *p);
 void transfer_queue_large_files(const struct sync_pass *p);
 void transfer_record_result(struct transfer *t, enum change_kind kind, const char *path,
 			    bool existed, int result);
-bool transfer_is_large_local_file(const struct transfer *t, const char *path);
 
 /* The steps in cutover.c. */
 void cutover_init(struct sync_pass *p);

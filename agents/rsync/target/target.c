@@ -16,7 +16,6 @@
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/history.h"
 #include "rsync/state/message.h"
-#include "rsync/target/backlog.h"
 #include "rsync/target/fresh_files.h"
 #include "rsync/target/large_files.h"
 #include "rsync/target/pass.h"
@@ -25,14 +24,15 @@
 #define FAILURES_BEFORE_FULL_PASS 3    /* consecutive failed batches before a full pass */
 #define SYMLINK_OR_DELETE_DEFERS_MAX 3 /* consecutive passes that may defer links and deletions */
 #define TARGET_DEFER_DELAY_MS 200
+#define TARGET_AWAIT_FILES_DELAY_MS 5000 /* until deletions check whether their wait has expired */
 /* consecutive full passes with unannounced repairs that are a failure */
 #define TARGET_UNCONVERGED_PASSES_MAX 4
 #define DIR_CHECK_RETRY_DELAY_MS 10000
 #define SOURCE_SCAN_WAIT_MS 10000
 #define REFILL_VERIFY_DELAY_MS 5000
 #define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
-/* A copy is usable without this many blocked paths, or without one in a hundred. */
-#define TOLERATED_BLOCKED_PATHS 10
+/* A copy is usable without this many paths, or without one in a hundred. */
+#define TOLERATED_PATHS 10
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
 /* `retry_timer`, a new source or the administrator ends the last three states. */
@@ -100,12 +100,14 @@ struct sync_target {
 	/* the value that `applied_sequence` gets if the running pass succeeds */
 	uint64_t sequence_at_pass_start;
 	long long pass_started_at_s; /* in monotonic seconds */
-	struct backlog backlog;
+	long long backlog_since_s;   /* in monotonic seconds; 0: there is no backlog */
+	bool compared; /* a full pass from this source has been applied, with the paths that it deferred */
 
 	struct sync_pass *pass;
 	struct pass_options pass_options; /* of the running or last pass */
 	struct pass_result last_result;	  /* its result, without the sets */
 	bool deletions_held;		  /* deletions wait for the administrator */
+	bool release_link_waits;	  /* in the last applied pass */
 	bool disk_was_full;	/* single paths or the whole pass have failed for lack of space */
 	bool full_pass_overdue; /* `overdue_paths` is from the last full pass */
 	bool comparison_incomplete; /* the last comparison has missed some paths */
@@ -143,29 +145,45 @@ static bool target_in_sync(const struct sync_target *t)
 	       (!t->pass || t->pass_options.full_pass);
 }
 
-static bool blocked_paths_are_few(const struct sync_target *t, size_t count)
+static bool paths_are_few(const struct sync_target *t, size_t count)
 {
-	return count <= MAX(TOLERATED_BLOCKED_PATHS, t->source_path_count / 100);
+	return count <= MAX(TOLERATED_PATHS, t->source_path_count / 100);
 }
 
+/* Returns whether a comparison for changes that were not announced is due or running. */
+static bool may_lack_unlisted_changes(const struct sync_target *t)
+{
+	return t->due_work & TARGET_DUE_FULL_PASS || t->pending_paths.needs_full_sync ||
+	       t->changes_missed_since_s || (t->pass && t->pass_options.changes_missed_since_s);
+}
+
+/* Returns whether passes fail as a whole or for many paths, or leave the node with an old release. */
+static bool target_is_stuck(const struct sync_target *t)
+{
+	/* A pass that only fails to converge, because of a local writer, has applied everything. */
+	return (t->failed_passes && !t->unconverged_passes) || t->release_link_waits ||
+	       !paths_are_few(t, t->failed_paths.count +
+					 large_files_get_status(t->large_files).blocked_count);
+}
+
+/*
+ * The backlog decides whether a copy is fit to be served and promoted. Unlike the lag, it ignores large files,
+ * held and deferred deletions, and a few paths that fail or are late. Each applied pass moves its start to that
+ * of the pass, so it stays young on a source that is never idle.
+ */
 static void target_update_backlog(struct sync_target *t)
 {
-	const struct large_files_status large = large_files_get_status(t->large_files);
-	const size_t blocked = t->failed_paths.count + large.blocked_count;
-	/* A pass that only fails to converge, because of a local writer, has applied everything. */
-	const bool passes_fail = t->failed_passes && !t->unconverged_passes;
-	struct backlog_facts facts = {.announced_sequence = t->latest_sequence,
-				      .deferred_paths = &t->deferred_paths,
-				      .large_files_sequence = large.applied_sequence,
-				      .failing = passes_fail ||
-						 !blocked_paths_are_few(t, blocked) ||
-						 (blocked && t->disk_was_full)};
+	if (t->state == TARGET_NO_SOURCE ||
+	    (t->compared && !target_is_stuck(t) && !may_lack_unlisted_changes(t) &&
+	     paths_are_few(t, t->pending_paths.count + t->paths_in_pass.count)))
+		t->backlog_since_s = 0;
+	else if (!t->backlog_since_s)
+		t->backlog_since_s = clock_sec(CLOCK_MONOTONIC);
+}
 
-	/* A blocked path holds back the sequence numbers of the large files indefinitely. */
-	if ((t->path_failure_passes || blocked) && large.missing_count == large.blocked_count)
-		facts.large_files_sequence = UINT64_MAX;
-	if (t->state != TARGET_NO_SOURCE)
-		backlog_update(&t->backlog, &facts, clock_sec(CLOCK_MONOTONIC));
+static long long seconds_since(long long start_s)
+{
+	return start_s ? clock_sec(CLOCK_MONOTONIC) - start_s : 0;
 }
 
 /* A target of a busy source is never in sync. Its lag is bounded as long as its position advances. */
@@ -251,11 +269,12 @@ static void target_advance_manual_sync(struct sync_target *t, const struct targe
 static bool first_copy_lacks_only_blocked_paths(const struct sync_target *t,
 						const struct target_status *status)
 {
-	const size_t blocked = t->failed_paths.count + t->deferred_paths.count +
-			       large_files_get_status(t->large_files).blocked_count;
+	const struct large_files_status large = large_files_get_status(t->large_files);
 
-	return !t->local_state.local_generation && status->only_failed_paths_left &&
-	       blocked_paths_are_few(t, blocked);
+	return !t->local_state.local_generation && status->only_single_paths_left &&
+	       !large.arriving_count &&
+	       paths_are_few(t,
+			     t->failed_paths.count + t->deferred_paths.count + large.blocked_count);
 }
 
 static void target_report_status(struct sync_target *t)
@@ -287,6 +306,11 @@ struct target_status target_get_status(const struct sync_target *t)
 	const bool failing = t->failed_passes > (t->last_result.outcome == OUTCOME_PARTIAL) ||
 			     t->path_failure_passes > 1 || disk_full;
 	const struct large_files_status large = large_files_get_status(t->large_files);
+	const bool failing_completely = t->failed_passes > 1 ||
+					(disk_full && !paths_are_few(t, t->failed_paths.count));
+	const bool awaits_large_files = large.pending_count && !t->path_failure_passes &&
+					!may_lack_unlisted_changes(t) &&
+					(t->compared || !t->last_result.symlink_or_delete_waiting);
 	struct target_status status = {
 		.pass_running = t->pass != NULL,
 		.copy_complete = !large.missing_count &&
@@ -297,11 +321,10 @@ struct target_status target_get_status(const struct sync_target *t)
 		.deletions_held = t->deletions_held,
 		.dir_check_failed = rejected,
 		.failing = failing || large.failing,
-		.failing_completely = t->failed_passes > 1 || disk_full || large.start_failed,
-		.only_failed_paths_left = (t->path_failure_passes > 1 || large.blocked_count) &&
-					  t->path_failure_passes != 1 && !t->failed_passes &&
-					  !t->disk_was_full &&
-					  large.missing_count == large.blocked_count,
+		.failing_completely = failing_completely,
+		.only_single_paths_left = (t->path_failure_passes > 1 || awaits_large_files) &&
+					  !t->failed_passes && !failing_completely &&
+					  paths_are_few(t, large.arriving_count),
 		.outnumbers_source = t->last_result.outnumbers_source,
 		.applied_sequence = t->applied_sequence,
 		.pending_paths = t->pending_paths.count +
@@ -310,11 +333,10 @@ struct target_status target_get_status(const struct sync_target *t)
 				 (t->due_work & TARGET_DUE_FULL_PASS ||
 				  t->pending_paths.needs_full_sync || t->comparison_incomplete ||
 				  (t->pass && t->completeness == TARGET_COPY_UNCOMPARED)),
-		.lag_s = t->out_of_sync_since_s ?
-				 clock_sec(CLOCK_MONOTONIC) - t->out_of_sync_since_s :
-				 0,
-		.compared = t->backlog.has_settled_pass,
-		.backlog_s = backlog_age_s(&t->backlog, clock_sec(CLOCK_MONOTONIC)),
+		.lag_s = seconds_since(t->out_of_sync_since_s),
+		.compared = t->compared && !target_is_stuck(t) &&
+			    paths_are_few(t, large.arriving_count),
+		.backlog_s = seconds_since(t->backlog_since_s),
 	};
 
 	if (large.pending_count && large.applied_sequence < status.applied_sequence)
@@ -406,10 +428,13 @@ static void target_update_failed_paths(struct sync_target *t, const struct pass_
  */
 static void target_advance_position(struct sync_target *t)
 {
-	bool overdue = t->path_failure_passes;
+	bool overdue = false;
 
 	for (size_t i = 0; !overdue && i < t->overdue_paths.count; i++)
 		overdue = changes_find(&t->deferred_paths, t->overdue_paths.items[i].path);
+	t->compared = t->compared || !changes_has_any(&t->deferred_paths) ||
+		      (t->full_pass_overdue && !overdue);
+	overdue = overdue || t->path_failure_passes;
 	if (overdue && !t->pass_options.full_pass)
 		return;
 	if (!overdue)
@@ -442,15 +467,17 @@ static void target_on_pass_succeeded(struct sync_target *t, const struct pass_re
 	changes_clear(&t->deferred_paths);
 	if (result->deferred_paths)
 		changes_add_all(&t->deferred_paths, result->deferred_paths);
-	if (changes_has_any(&t->deferred_paths) &&
+	if (t->deferred_paths.count > result->deletions_awaiting_files &&
 	    t->passes_with_deferrals < SYMLINK_OR_DELETE_DEFERS_MAX)
 		t->passes_with_deferrals++;
 	else
 		t->passes_with_deferrals = 0;
 	target_advance_position(t);
-	backlog_add_pass(&t->backlog, t->sequence_at_pass_start, t->pass_started_at_s);
 	if (result->was_full_pass)
 		t->source_path_count = result->source_path_count;
+	t->release_link_waits = result->release_link_waits;
+	if (t->backlog_since_s && !target_is_stuck(t))
+		t->backlog_since_s = MAX(t->backlog_since_s, t->pass_started_at_s);
 	/* A batch does not examine the deletions that an earlier pass has held. */
 	t->deletions_held =
 		result->withheld_deletions ||
@@ -569,8 +596,7 @@ static void target_set_pass_options(struct sync_target *t, bool full)
 /* Returns whether the copy is known to lack nothing but the pending paths. */
 static bool lacks_only_pending_paths(const struct sync_target *t)
 {
-	return t->completeness == TARGET_COPY_COMPLETE && !(t->due_work & TARGET_DUE_FULL_PASS) &&
-	       !t->pending_paths.needs_full_sync && !t->changes_missed_since_s &&
+	return t->completeness == TARGET_COPY_COMPLETE && !may_lack_unlisted_changes(t) &&
 	       !t->path_failure_passes && !large_files_pending_count(t->large_files);
 }
 
@@ -615,6 +641,16 @@ static void target_start_pass(struct sync_target *t, bool full)
 	target_report_status(t);
 }
 
+/* After SYMLINK_OR_DELETE_DEFERS_MAX, a link that waits for a file is retried when that file is. */
+static void target_schedule_deferred_paths(struct sync_target *t)
+{
+	if (t->passes_with_deferrals || t->last_result.symlink_or_delete_waiting ||
+	    !(t->failed_paths.count || large_files_pending_count(t->large_files)))
+		loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
+	else if (t->last_result.deletions_awaiting_files)
+		loop_timer_set(&t->deferred_pass_timer, TARGET_AWAIT_FILES_DELAY_MS);
+}
+
 /* Starts the next pass if the state allows it and there is work. Every event ends here. */
 static void target_start_next_pass(struct sync_target *t)
 {
@@ -632,11 +668,8 @@ static void target_start_next_pass(struct sync_target *t)
 		target_start_pass(t, full);
 	} else {
 		t->due_work = 0;
-		/* After SYMLINK_OR_DELETE_DEFERS_MAX, paths that wait for a file are retried when that file is. */
-		if (t->deferred_paths.count && !t->deferred_pass_timer.is_armed &&
-		    (t->passes_with_deferrals || t->last_result.symlink_or_delete_waiting ||
-		     !(t->failed_paths.count || large_files_pending_count(t->large_files))))
-			loop_timer_set(&t->deferred_pass_timer, TARGET_DEFER_DELAY_MS);
+		if (t->deferred_paths.count && !t->deferred_pass_timer.is_armed)
+			target_schedule_deferred_paths(t);
 		target_set_pass_options(t, false);
 		pass_prewarm_rsync(t->ctx, &t->pass_options);
 	}
@@ -725,7 +758,8 @@ static void target_unfollow(struct sync_target *t)
 	if (!status.copy_complete)
 		t->completeness = TARGET_COPY_UNCOMPARED;
 	t->state = TARGET_NO_SOURCE;
-	backlog_reset(&t->backlog);
+	t->backlog_since_s = 0;
+	t->compared = t->full_pass_overdue = t->release_link_waits = false;
 	loop_timer_clear(&t->retry_timer);
 	loop_timer_clear(&t->verify_timer);
 	loop_timer_clear(&t->deferred_pass_timer);

@@ -42,17 +42,17 @@ struct target_status {
 	bool deletions_held;   /* deletions wait for the administrator */
 	bool dir_check_failed; /* the checks of rsync/state/guard.h have rejected the directory */
 	bool failing; /* the last pass failed, and not because files had vanished meanwhile */
-	bool failing_completely; /* passes fail as a whole, or the disk is full; not just single paths */
-	bool only_failed_paths_left; /* the last pass has applied everything except paths that keep failing */
+	bool failing_completely; /* passes fail as a whole, or many paths do not fit on the disk */
+	/* the copy has caught up, except for paths that keep failing and a few large files */
+	bool only_single_paths_left;
 	bool outnumbers_source;	   /* see struct pass_result */
 	uint64_t applied_sequence; /* sequence number of the last fully applied change message */
 	uint64_t
 		received_sequence; /* of the last one whose files have arrived; its deletions may wait */
 	size_t pending_paths;	   /* a due full pass or the first one counts as one */
 	long long lag_s;	   /* age of the oldest change that it may lack; 0: in sync */
-	/* A full pass from the followed source has settled, and the age of the backlog (rsync/target/backlog.h). */
-	bool compared;
-	long long backlog_s;
+	bool compared; /* a comparison with the followed source has been applied, except for a few paths */
+	long long backlog_s; /* like the lag, but without the trouble of single paths */
 	/* progress of the running pass: paths listed so far, and their total */
 	size_t paths_done, paths_total;
 	char error[256]; /* the current error, or "" */
@@ -62,7 +62,7 @@ struct target_ops {
 	/*
 	 * Called after a pass or a change in the large files, so that the state file is written. If `completed` is
 	 * set, the copy has reached the source's generation, so the generation file is written too. That needs
-	 * `copy_complete` or, for a first copy, `only_failed_paths_left` with few such paths.
+	 * `copy_complete` or, for a first copy, that only a few blocked paths are left.
 	 */
 	void (*on_status)(const struct target_status *status, bool completed, void *data);
 

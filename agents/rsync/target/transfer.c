@@ -521,7 +521,7 @@ static void transfer_install_directory(struct transfer *t, const struct fs_entry
 	transfer_record_result(t, CHANGE_DIRECTORY, live->path, live->st.stx_mode, r);
 }
 
-bool transfer_is_large_local_file(const struct transfer *t, const char *path)
+static bool is_large_local_file(const struct transfer *t, const char *path)
 {
 	AUTO_FS_ENTRY struct fs_entry live = FS_ENTRY_INIT;
 
@@ -534,7 +534,7 @@ static void note_paths_large_file_replaces(struct transfer *t, const struct fs_e
 	const char *origin = transfer_rename_origin(t, live->path);
 
 	/* The rename cannot be verified yet, but a small file is certainly not the origin. */
-	if (origin && transfer_is_large_local_file(t, origin))
+	if (origin && is_large_local_file(t, origin))
 		changes_add(&t->moved_files, CHANGE_FILE, origin);
 	if (entry_is_directory(live))
 		changes_add(&t->to_delete, CHANGE_DELETED, live->path);
