@@ -14,12 +14,39 @@
 #define CHECK_TIMEOUT_VARIABLE "OCF_RESKEY_CRM_meta_timeout=30000"
 #define ROLE_VARIABLE "OCF_RESKEY_CRM_meta_role="
 #define CHECK_OUTPUT_MAX 65536
+#define SLOT_COUNT 8
+#define SLOT_HELD_MAX_MS                                                                           \
+	500 /* a check that takes longer is waiting, and must not delay the others */
+#define SLOT_RETRY_MS 10
+
+/* One event can start the checks of all resources. Each takes a slot while it runs. */
+static const struct agent_check *slots[SLOT_COUNT];
+
+static bool take_slot(const struct agent_check *check)
+{
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+
+	for (size_t i = 0; i < SLOT_COUNT; i++)
+		if (!slots[i] || now_ms - slots[i]->started_ms >= SLOT_HELD_MAX_MS) {
+			slots[i] = check;
+			return true;
+		}
+	return false;
+}
+
+static void free_slot(const struct agent_check *check)
+{
+	for (size_t i = 0; i < SLOT_COUNT; i++)
+		if (slots[i] == check)
+			slots[i] = NULL;
+}
 
 /* A check that cannot run proves no problem on a serving node, and no readiness on another. */
 static void finish(struct agent_check *check, const char *error)
 {
 	struct readiness_findings *findings = &check->findings;
 
+	free_slot(check);
 	if (error) {
 		findings->readiness = (struct readiness){.level = READINESS_READY};
 		findings->interval_ms = READINESS_RECHECK_INTERVAL_MS;
@@ -76,10 +103,9 @@ static const char **build_environment(const struct survey_resource *resource, en
 	return list;
 }
 
-static void run(void *data)
+static void run(struct agent_check *check)
 {
 	static const struct child_ops ops = {.on_output = on_output, .on_exited = on_exited};
-	struct agent_check *check = data;
 	AUTO_FREE const char **environment = build_environment(check->resource, check->role);
 	AUTO_BUF struct buf program = BUF_INIT;
 	const char *argv[] = {NULL, READINESS_ACTION, check->argument, NULL};
@@ -100,10 +126,20 @@ static void run(void *data)
 		finish(check, fault.reason);
 }
 
+static void run_when_slot_is_free(void *data)
+{
+	struct agent_check *check = data;
+
+	if (take_slot(check))
+		run(check);
+	else
+		loop_timer_set(&check->timer, SLOT_RETRY_MS);
+}
+
 void agent_check_start(struct agent_check *check, struct loop *loop)
 {
 	check->output = BUF_INIT;
-	loop_timer_init(&check->timer, loop, run, check);
+	loop_timer_init(&check->timer, loop, run_when_slot_is_free, check);
 	agent_check_request(check, 0);
 }
 
@@ -118,6 +154,7 @@ void agent_check_request(struct agent_check *check, long long delay_ms)
 
 void agent_check_release(struct agent_check *check)
 {
+	free_slot(check);
 	child_kill(&check->child);
 	loop_timer_clear(&check->timer);
 	buf_release(&check->output);

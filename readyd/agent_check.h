@@ -2,6 +2,7 @@
 /*
  * Runs an agent's readiness check (ocf/readiness_findings.h) as a child, on request and at the interval that the
  * agent asks for. A child can block or crash without harming the daemon, and is always of the installed release.
+ * Only a few start at the same time.
  */
 #pragma once
 
