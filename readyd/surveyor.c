@@ -150,9 +150,10 @@ struct surveyor *surveyor_open(struct loop *loop, const struct log *log,
 				      .ops = ops,
 				      .data = data,
 				      .inotify_fd = inotify_init1(IN_NONBLOCK | IN_CLOEXEC)};
-	if (inotify_add_watch(surveyor->inotify_fd, CIB_DIRECTORY, IN_MOVED_TO) < 0 ||
-	    loop_watch(loop, surveyor->inotify_fd, POLLIN, on_configuration_saved, surveyor))
-		cleanup_close(&surveyor->inotify_fd);
+	if (surveyor->inotify_fd >= 0 &&
+	    (inotify_add_watch(surveyor->inotify_fd, CIB_DIRECTORY, IN_MOVED_TO) < 0 ||
+	     loop_watch(loop, surveyor->inotify_fd, POLLIN, on_configuration_saved, surveyor)))
+		(void)close(TAKE_FD(surveyor->inotify_fd));
 	loop_timer_init(&surveyor->timer, loop, start_job, surveyor);
 	surveyor_notice_event(surveyor, 0);
 	return surveyor;
