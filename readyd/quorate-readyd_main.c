@@ -5,19 +5,19 @@
  *	quorate-readyd daemon BASE	started by an agent (ocf/readiness_client.h)
  *	quorate-readyd alert		run by retry-resource when a resource of another provider has changed
  *
- * Pacemaker runs alerts as hacluster, which cannot use the control socket. An alert therefore sends an empty datagram
- * to an abstract socket, upon which the daemon reads the CIB. If no daemon has bound that socket, the alert's process
- * becomes one, and exits when it has no failure left to clear.
+ * Pacemaker runs alerts as hacluster, which cannot use the control socket. An alert therefore writes to a FIFO, upon
+ * which the daemon that has locked it reads the CIB. If there is none, the alert's process becomes one, and exits when it
+ * has no failure left to clear. Only root and hacluster can create or open that FIFO.
  *
  * The daemon exits with Pacemaker or with the last resource, and restarts when its program has been replaced.
  */
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/socket.h>
+#include <sys/file.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <jansson.h>
@@ -39,8 +39,10 @@
 #include "readyd/update.h"
 
 #define LIFETIME_CHECK_INTERVAL_MS 1000
-#define ALERT_SURVEY_DELAY_MS 500 /* also limits what any local user can cause with that socket */
-#define ALERT_LINGER_MS 8000	  /* until Pacemaker has certainly counted the failure */
+#define ALERT_DIRECTORY "/run/crm" /* Pacemaker creates it for hacluster, with mode 0750 */
+#define ALERT_FIFO ALERT_DIRECTORY "/" READINESS_DAEMON ".fifo"
+#define ALERT_SURVEY_DELAY_MS 500
+#define ALERT_LINGER_MS 8000 /* until Pacemaker has certainly counted the failure */
 #define SCOPE_TIMEOUT_MS 1000
 
 struct readyd {
@@ -55,41 +57,44 @@ struct readyd {
 	bool is_replaced;
 };
 
-static const struct sockaddr_un alert_address = {AF_UNIX, "\0" READINESS_DAEMON};
-
-/* Returns the descriptor, or -1 if another process has bound the socket. */
-static int bind_alert_socket(void)
+/* Root leaves the FIFO to the owner of its directory. Returns the descriptor, or -errno. */
+static int open_alert_fifo(void)
 {
-	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	AUTO_CLOSE int fd = -1;
+	struct stat directory, fifo;
 
-	if (fd < 0 || bind(fd, (const struct sockaddr *)&alert_address, sizeof(alert_address)) < 0)
-		return -1;
+	if (mkfifo(ALERT_FIFO, 0600) < 0 && errno != EEXIST)
+		return -errno;
+	fd = open(ALERT_FIFO, O_RDWR | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
+	if (fd < 0 || fstat(fd, &fifo) < 0 || stat(ALERT_DIRECTORY, &directory) < 0)
+		return -errno;
+	if (!S_ISFIFO(fifo.st_mode))
+		return -EEXIST;
+	if (!geteuid() && fchown(fd, directory.st_uid, directory.st_gid) < 0)
+		return -errno;
 	return TAKE_FD(fd);
-}
-
-static int send_alert(void)
-{
-	AUTO_CLOSE int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-
-	return sendto(fd, "", 0, 0, (const struct sockaddr *)&alert_address,
-		      sizeof(alert_address)) < 0;
 }
 
 static void on_alert(int fd, short events, void *data)
 {
 	struct readyd *daemon = data;
+	char ignored[256];
 
-	(void)recv(fd, NULL, 0, 0);
+	(void)!read(fd, ignored, sizeof(ignored));
 	daemon->linger = deadline_in(ALERT_LINGER_MS);
 	daemon->watch.change_count++;
 	surveyor_notice_event(daemon->watch.surveyor, ALERT_SURVEY_DELAY_MS);
 }
 
-static void listen_for_alerts(struct readyd *daemon, int fd)
+/* Has no effect while another daemon gets the alerts. */
+static void listen_for_alerts(struct readyd *daemon)
 {
-	daemon->alert_fd = fd;
-	if (fd >= 0 && loop_watch(daemon->watch.loop, fd, POLLIN, on_alert, daemon))
-		cleanup_close(&daemon->alert_fd);
+	if (daemon->alert_fd < 0)
+		daemon->alert_fd = open_alert_fifo();
+	if (daemon->alert_fd >= 0 &&
+	    (flock(daemon->alert_fd, LOCK_EX | LOCK_NB) < 0 ||
+	     loop_watch(daemon->watch.loop, daemon->alert_fd, POLLIN, on_alert, daemon)))
+		(void)close(TAKE_FD(daemon->alert_fd));
 }
 
 static void check_lifetime(void *data)
@@ -106,7 +111,7 @@ static void check_lifetime(void *data)
 	    (watch_is_needless(&daemon->watch) && deadline_passed(&daemon->linger)))
 		loop_stop(daemon->watch.loop);
 	if (daemon->alert_fd < 0)
-		listen_for_alerts(daemon, bind_alert_socket());
+		listen_for_alerts(daemon);
 	loop_timer_set(&daemon->lifetime_timer, LIFETIME_CHECK_INTERVAL_MS);
 }
 
@@ -153,7 +158,7 @@ static int start(struct readyd *daemon, const char *base, struct fault *fault)
 		r = watch_start(watch, fault);
 	if (r)
 		return r;
-	listen_for_alerts(daemon, base ? bind_alert_socket() : daemon->alert_fd);
+	listen_for_alerts(daemon);
 	loop_timer_init(&daemon->lifetime_timer, watch->loop, check_lifetime, daemon);
 	loop_timer_set(&daemon->lifetime_timer, LIFETIME_CHECK_INTERVAL_MS);
 	r = loop_add_signal_handler(watch->loop, SIGTERM, on_sigterm, watch->loop);
@@ -198,9 +203,14 @@ static int run_alert(struct readyd *daemon)
 {
 	pid_t child;
 
-	daemon->alert_fd = bind_alert_socket();
-	if (daemon->alert_fd < 0)
-		return send_alert();
+	daemon->alert_fd = open_alert_fifo();
+	if (daemon->alert_fd < 0) {
+		(void)fprintf(stderr, READINESS_DAEMON ": cannot open " ALERT_FIFO ": %s\n",
+			      strerror(-daemon->alert_fd));
+		return 1;
+	}
+	if (flock(daemon->alert_fd, LOCK_EX | LOCK_NB) < 0)
+		return write(daemon->alert_fd, "", 1) < 0;
 	child = fork();
 	if (child)
 		return child < 0;
