@@ -28,19 +28,6 @@ static bool is_heard_elsewhere(const struct watched_resource *resource, size_t i
 	return is_heard;
 }
 
-/* A node without an address of its own on the link gets its gateway only together with the resource. */
-static void borrow_gateway_of_serving_node(const struct watched_resource *resource, size_t index)
-{
-	for (size_t node = 0; node < resource->watch->survey.node_count; node++) {
-		const struct resource_report *report = current_report_of(resource, node);
-		const struct path_report *other = resource_report_find_path(
-			report, &resource->check.findings.links[index].address);
-
-		if (other && report->holds_address)
-			watched_link_borrow_gateway(resource->links[index], &other->gateway);
-	}
-}
-
 /* Returns whether a previous daemon on this node, or another node, has found that path faulty. */
 static bool is_known_as_faulty(const struct watched_resource *resource, size_t index)
 {
@@ -92,6 +79,13 @@ static void add_path_problem(const struct watched_link *link, struct readiness *
 				      name);
 }
 
+/* A node that is unable has lost anyway, and trials on all its links would delay the answers. */
+static bool needs_trial(const struct resource_report *report, size_t index)
+{
+	return report->question && report->paths[index].is_in_doubt &&
+	       report->readiness.level != READINESS_UNABLE;
+}
+
 static void report_path(struct watched_resource *resource, size_t index)
 {
 	const struct watched_link *link = resource->links[index];
@@ -105,9 +99,6 @@ static void report_path(struct watched_resource *resource, size_t index)
 	(void)link_mac_text(interface->mac, interface->mac_length, report->mac);
 	if (!resource->check.findings.links[index].is_probed)
 		return;
-	borrow_gateway_of_serving_node(resource, index);
-	if (path->has_gateway)
-		report->gateway = path->witnesses[0].address;
 	for (size_t i = 0; state == PATH_SILENT && i < resource->facts->shared_witness_count; i++)
 		watched_link_adopt_witness(resource->links[index],
 					   &resource->facts->shared_witnesses[i]);
@@ -115,9 +106,10 @@ static void report_path(struct watched_resource *resource, size_t index)
 	report->is_faulty = path_is_faulty(resource, index);
 	if (state == PATH_FORWARDS || state == PATH_NO_GATEWAY)
 		report->heard = path->last_answer;
-	if (report->is_in_doubt && resource->report.question) {
+	if (needs_trial(&resource->report, index)) {
 		report->doubted = path->trial.witness;
 		report->has_failed_trial = path_has_failed_trial(path);
+		resource->report.has_rechecked &= !path_awaits_trial(path);
 	}
 	/* An interface that is down is silent anyway. */
 	if (report->is_faulty && link_is_up(interface))
@@ -186,9 +178,24 @@ static bool is_recent(struct watch *watch, long long event_ms, long long age_max
 	return left_ms > 0;
 }
 
+/* Returns whether another node has answered this node's question since the previous call. */
+static bool has_new_answer(struct watched_resource *resource)
+{
+	const size_t previous = resource->answer_count;
+
+	resource->answer_count = 0;
+	for (size_t node = 0; node < resource->watch->survey.node_count; node++) {
+		const struct resource_report *other = current_report_of(resource, node);
+
+		resource->answer_count += other && other->answer == resource->report.question;
+	}
+	return resource->answer_count > previous;
+}
+
 static void collect_resource(struct watched_resource *resource)
 {
 	const struct readiness_findings *findings = &resource->check.findings;
+	const bool is_answered = has_new_answer(resource);
 	struct resource_report *report = &resource->report;
 
 	resource->readiness = report->readiness = findings->readiness;
@@ -204,6 +211,8 @@ static void collect_resource(struct watched_resource *resource)
 	report->path_count = findings->link_count;
 	for (size_t i = 0; i < findings->link_count; i++) {
 		resource->links[i] = network_use_link(resource->watch->network, findings, i);
+		if (is_answered && needs_trial(report, i))
+			watched_link_align_trial(resource->links[i]);
 		report_path(resource, i);
 	}
 	if (!resource->is_assessed || !resource->facts->agent)
@@ -245,9 +254,10 @@ void evidence_ask(struct watched_resource *resource)
 	resource->asked_ms = clock_ms(CLOCK_MONOTONIC);
 	report->question = clock_ns(CLOCK_MONOTONIC);
 	report->has_rechecked = false;
+	resource->answer_count = 0;
 	agent_check_request(&resource->check, 0);
 	for (size_t i = 0; i < report->path_count; i++) {
-		if (!report->paths[i].is_in_doubt)
+		if (!needs_trial(report, i))
 			continue;
 		watched_link_start_trial(resource->links[i], NULL);
 		report->paths[i].doubted = watched_link_path(resource->links[i])->trial.witness;

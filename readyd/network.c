@@ -20,6 +20,7 @@
 #include "net/netlink.h"
 #include "net/netns.h"
 #include "net/route.h"
+#include "readyd/budget.h"
 
 #define NETLINK_TIMEOUT_MS 2000
 /* Of the search for witnesses while none answers, and of reading a namespace that sends no events. */
@@ -33,16 +34,15 @@ struct watched_link {
 	struct link interface;
 	struct addr_list addrs; /* of all interfaces */
 	bool is_outdated;
-	long long refreshed_ms, stepped_ms;
+	long long refreshed_ms;
 	struct {
 		bool is_used, is_serving, is_probed;
 	} use, next_use; /* as of the last network_drop_unused(), and since then */
 	int fd;
 	struct address_claim last_answer;
-	struct inet borrowed_gateway;
+	bool has_broadcast;	     /* the previous probe to the host of last_answer */
 	struct inet fragile_gateway; /* never probed again; see SOLICIT_NOT_A_ROUTER */
 	struct path path;
-	struct loop_timer timer;
 };
 
 struct network {
@@ -52,19 +52,31 @@ struct network {
 	int event_fd, host_netns_fd;
 	struct watched_link **links;
 	size_t link_count;
+	struct budget budget;
+	struct loop_timer timer; /* of the next step of any link */
 };
 
-/* Returns an address of the interface from which an IPv4 host can be probed, or NULL. Primary ones come first. */
-static const struct inet *find_source(const struct watched_link *link, const struct inet *host)
+/*
+ * Returns the address from which a host can be probed, or NULL: the first one of the interface in the host's subnet,
+ * which is the primary one. As with the kernel's own requests, another one will do for the gateway. For IPv6, the kernel
+ * selects the source, and needs any address that is not tentative.
+ */
+static const struct inet *find_source(const struct watched_link *link, const struct inet *host,
+				      bool is_router)
 {
-	for (size_t i = 0; host->family == AF_INET && i < link->addrs.count; i++) {
+	const struct inet *other = NULL;
+
+	for (size_t i = 0; i < link->addrs.count; i++) {
 		const struct addr *addr = &link->addrs.items[i];
 
-		if (addr->ifindex == link->interface.index &&
-		    inet_in_net(host, &addr->inet, addr->inet.prefix))
+		if (addr->ifindex != link->interface.index || addr->flags & IFA_F_TENTATIVE)
+			continue;
+		if (host->family == AF_INET6 || inet_in_net(host, &addr->inet, addr->inet.prefix))
 			return &addr->inet;
+		if (!other && is_router && addr->scope == RT_SCOPE_UNIVERSE)
+			other = &addr->inet;
 	}
-	return NULL;
+	return other;
 }
 
 static bool is_gateway(const struct watched_link *link, const struct inet *host)
@@ -78,14 +90,9 @@ static bool may_be_witness(const struct watched_link *link, const struct inet *h
 	       !inet_same_address(host, &link->fragile_gateway);
 }
 
-/*
- * An ARP request without a source address announces the intention to use the target, and would make a node that is
- * starting that address report a conflict. Only the gateway is probed in that way.
- */
 static bool can_probe(const struct watched_link *link, const struct inet *host)
 {
-	return may_be_witness(link, host) &&
-	       (host->family == AF_INET6 || is_gateway(link, host) || find_source(link, host));
+	return may_be_witness(link, host) && find_source(link, host, is_gateway(link, host));
 }
 
 static int compare_confirmed_age(const void *a, const void *b)
@@ -121,15 +128,10 @@ static void update_witnesses(struct watched_link *link, struct netlink *netlink)
 	struct route route;
 
 	if (route_lookup_with_oif(netlink, &anywhere, link->interface.index, &route) ||
-	    route.ifindex != link->interface.index || !may_be_witness(link, &route.gateway))
+	    route.ifindex != link->interface.index || !may_be_witness(link, &route.gateway) ||
+	    !find_source(link, &route.gateway, true))
 		route.gateway = (struct inet){.family = 0};
-	if (!route.gateway.family && may_be_witness(link, &link->borrowed_gateway) &&
-	    !find_source(link, &link->borrowed_gateway))
-		route.gateway = link->borrowed_gateway;
 	path_set_gateway(path, &route.gateway);
-	for (size_t i = path->witness_count; i-- > 0;)
-		if (!can_probe(link, &path->witnesses[i].address))
-			path_remove_witness(path, i);
 	if (path_state(path) != PATH_FORWARDS)
 		add_neighbors_as_witnesses(link, netlink);
 }
@@ -140,7 +142,7 @@ static void open_socket(struct watched_link *link)
 {
 	link->fd = solicit_open(&link->interface, link->family);
 	if (link->fd >= 0 && loop_watch(link->network->loop, link->fd, POLLIN, on_answers, link))
-		cleanup_close(&link->fd);
+		(void)close(TAKE_FD(link->fd));
 }
 
 static void read_kernel_state(struct watched_link *link)
@@ -230,12 +232,26 @@ static void on_events(int fd, short events, void *data)
 	read_events(data);
 }
 
-static void schedule_step(struct watched_link *link)
+/* Returns the link whose step is next, or NULL. */
+static struct watched_link *next_link(const struct network *network, long long now_ms)
 {
-	const long long due_ms =
-		link->stepped_ms + path_interval_ms(&link->path, link->use.is_serving);
+	struct watched_link *next = NULL;
 
-	loop_timer_set(&link->timer, MAX(due_ms - clock_ms(CLOCK_MONOTONIC), 0));
+	for (size_t i = 0; i < network->link_count; i++)
+		if (!next ||
+		    budget_prefers(&network->budget, &network->links[i]->path, &next->path, now_ms))
+			next = network->links[i];
+	return next;
+}
+
+static void schedule_step(struct network *network)
+{
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+	const struct watched_link *next = next_link(network, now_ms);
+
+	if (next)
+		loop_timer_set(&network->timer,
+			       MAX(budget_step_ms(&network->budget, &next->path) - now_ms, 0));
 }
 
 /* Reports a change of anything that the resources derive from the path. */
@@ -271,42 +287,62 @@ static void on_answers(int fd, short events, void *data)
 		path_record_answer(&link->path, &answer.claimed_ip);
 		link->last_answer = answer;
 	}
-	schedule_step(link);
+	schedule_step(link->network);
 	report_change(link, &before);
 }
 
-/* A witness that answers is probed by unicast. The retries are broadcast, in case it has another hardware address now. */
-static void send_probe(const struct watched_link *link, const struct witness *witness)
+/*
+ * The witness that has answered last is probed by unicast. Shortly before it counts as silent, every other probe becomes
+ * a broadcast, in case it has another hardware address now.
+ */
+static void send_probe(struct watched_link *link, const struct witness *witness)
 {
-	const bool is_known = witness->unanswered == 1 &&
-			      inet_same_address(&witness->address, &link->last_answer.claimed_ip);
-	const struct solicitation probe = {.target = &witness->address,
-					   .source = find_source(link, &witness->address),
-					   .target_mac = is_known ? link->last_answer.mac : NULL};
+	const struct inet *target = &witness->address;
+	struct solicitation probe = {.target = target,
+				     .source = find_source(link, target, is_gateway(link, target))};
 
-	if (can_probe(link, &witness->address))
-		(void)solicit_send(link->fd, &link->interface, &probe);
+	if (inet_same_address(target, &link->last_answer.claimed_ip)) {
+		link->has_broadcast = !link->has_broadcast &&
+				      witness->unanswered >= PATH_SILENT_AFTER_PROBES - 1;
+		probe.target_mac = link->has_broadcast ? NULL : link->last_answer.mac;
+	}
+	(void)solicit_send(link->fd, &link->interface, &probe);
+}
+
+static void step_link(struct watched_link *link, long long now_ms)
+{
+	const struct path before = link->path;
+	const struct witness *witness;
+
+	if (link->is_outdated || *link->netns ||
+	    (path_state(&link->path) != PATH_FORWARDS &&
+	     now_ms - link->refreshed_ms >= REFRESH_INTERVAL_MS))
+		refresh(link);
+	if (!link->use.is_probed)
+		link->path = (struct path){.witness_count = 0};
+	/* A probe that is not sent must not count as unanswered. */
+	for (size_t i = link->path.witness_count; i-- > 0;)
+		if (!can_probe(link, &link->path.witnesses[i].address))
+			path_remove_witness(&link->path, i);
+	if (!can_probe(link, &link->path.trial.witness))
+		link->path.trial = (struct trial){.is_running = false};
+	witness = budget_take_step(&link->network->budget, &link->path, clock_ms(CLOCK_MONOTONIC));
+	if (witness)
+		send_probe(link, witness);
+	report_change(link, &before);
 }
 
 static void step(void *data)
 {
-	struct watched_link *link = data;
-	const struct path before = link->path;
-	const struct witness *witness;
+	struct network *network = data;
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+	struct watched_link *link = next_link(network, now_ms);
 
-	read_events(link->network);
-	link->stepped_ms = clock_ms(CLOCK_MONOTONIC);
-	if (link->is_outdated || *link->netns ||
-	    (path_state(&link->path) != PATH_FORWARDS &&
-	     link->stepped_ms - link->refreshed_ms >= REFRESH_INTERVAL_MS))
-		refresh(link);
-	if (!link->use.is_probed)
-		link->path = (struct path){.witness_count = 0};
-	witness = path_next_probe(&link->path);
-	if (witness)
-		send_probe(link, witness);
-	schedule_step(link);
-	report_change(link, &before);
+	/* A probe from an address that has just left would attract its traffic. */
+	read_events(network);
+	if (link && budget_step_ms(&network->budget, &link->path) <= now_ms)
+		step_link(link, now_ms);
+	schedule_step(network);
 }
 
 static struct watched_link *add_link(struct network *network, const char *netns,
@@ -321,8 +357,6 @@ static struct watched_link *add_link(struct network *network, const char *netns,
 				      .fd = -1};
 	(void)STR_CONCAT(link->netns, netns);
 	refresh(link);
-	loop_timer_init(&link->timer, network->loop, step, link);
-	loop_timer_set(&link->timer, 0);
 	ARRAY_PUSH(network->links, network->link_count, link);
 	return link;
 }
@@ -351,7 +385,6 @@ static void free_link(struct watched_link *link)
 	if (link->fd >= 0)
 		loop_unwatch(link->network->loop, link->fd);
 	cleanup_close(&link->fd);
-	loop_timer_clear(&link->timer);
 	addr_list_release(&link->addrs);
 	free(link);
 }
@@ -369,10 +402,12 @@ void network_drop_unused(struct network *network)
 		}
 		link->is_outdated |= link->next_use.is_probed != link->use.is_probed;
 		link->use = link->next_use;
+		link->path.is_serving = link->use.is_serving;
 		memset(&link->next_use, 0, sizeof(link->next_use));
 		network->links[kept++] = link;
 	}
 	network->link_count = kept;
+	schedule_step(network);
 }
 
 const struct link *watched_link_interface(const struct watched_link *link)
@@ -391,15 +426,6 @@ void watched_link_adopt_witness(struct watched_link *link, const struct inet *ad
 		(void)path_add_witness(&link->path, address);
 }
 
-/* An IPv6 host can be probed from the link-local address anyway. */
-void watched_link_borrow_gateway(struct watched_link *link, const struct inet *gateway)
-{
-	if (gateway->family != AF_INET || inet_same_address(gateway, &link->borrowed_gateway))
-		return;
-	link->borrowed_gateway = *gateway;
-	link->is_outdated = true;
-}
-
 void watched_link_start_trial(struct watched_link *link, const struct inet *witness)
 {
 	if (!witness)
@@ -408,7 +434,13 @@ void watched_link_start_trial(struct watched_link *link, const struct inet *witn
 		path_start_trial(&link->path, witness);
 	else
 		link->path.trial.has_passed = false;
-	schedule_step(link);
+	schedule_step(link->network);
+}
+
+void watched_link_align_trial(struct watched_link *link)
+{
+	path_align_trial(&link->path, clock_ms(CLOCK_MONOTONIC));
+	schedule_step(link->network);
 }
 
 int network_open(struct loop *loop, const struct network_ops *ops, void *data,
@@ -428,6 +460,7 @@ int network_open(struct loop *loop, const struct network_ops *ops, void *data,
 				    .event_fd = TAKE_FD(event_fd),
 				    .host_netns_fd =
 					    open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
+	loop_timer_init(&network->timer, loop, step, network);
 	*ret_network = TAKE_PTR(network);
 	return 0;
 }
@@ -441,6 +474,7 @@ void network_close(struct network **network)
 	for (size_t i = 0; i < closed->link_count; i++)
 		free_link(closed->links[i]);
 	free((void *)closed->links);
+	loop_timer_clear(&closed->timer);
 	loop_unwatch(closed->loop, closed->event_fd);
 	cleanup_close(&closed->event_fd);
 	cleanup_close(&closed->host_netns_fd);

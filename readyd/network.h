@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The daemon's view of the network: the kernel's link and route events, and the probes of each interface (path.h).
- * All resources on an interface share its probes.
+ * All resources on an interface share its probes, and all interfaces one budget (budget.h).
  */
 #pragma once
 
@@ -42,8 +42,8 @@ const struct path *watched_link_path(const struct watched_link *link);
 /* Adds a witness that another node knows, if this node can probe it. */
 void watched_link_adopt_witness(struct watched_link *link, const struct inet *address);
 
-/* Offers another node's gateway. It is used while this node has neither a gateway nor an address in that subnet. */
-void watched_link_borrow_gateway(struct watched_link *link, const struct inet *gateway);
-
 /* Starts a trial of that witness if this node can probe it. With NULL, calls path_start_own_trial(). */
 void watched_link_start_trial(struct watched_link *link, const struct inet *witness);
+
+/* Calls path_align_trial(). */
+void watched_link_align_trial(struct watched_link *link);

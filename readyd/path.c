@@ -3,6 +3,9 @@
 #include "readyd/path.h"
 
 #include <string.h>
+#include <sys/param.h>
+
+#include "base/attr.h"
 
 #define SERVING_INTERVAL_MS 400
 #define IDLE_INTERVAL_MS 1000
@@ -10,6 +13,22 @@
 #define FAST_SEARCH_PROBES (2 * PATH_SILENT_AFTER_PROBES)
 #define NEIGHBOR_RETRIES 2 /* before other neighbors are probed, or it may be replaced */
 #define TRIAL_STEPS (PATH_TRIAL_PROBES + 3) /* a router's answers can be slow */
+#define TRIAL_MIN_MS ((PATH_TRIAL_PROBES - 1LL) * PATH_FAST_INTERVAL_MS)
+#define FAILED_TRIAL_PROBES (PATH_TRIAL_PROBES - 1)
+
+#define GAP_PROBES 3	  /* unanswered in a row, which is rare with ordinary packet loss */
+#define STEADY_ANSWERS 60 /* in a row, after which the pace increases again */
+
+/* By backoff. The second pace only tolerates longer gaps, so that a limit that persists causes no silence. */
+static const struct pace {
+	long long routine_ms, retry_ms, trial_ms;
+} paces[] = {
+	{SERVING_INTERVAL_MS, PATH_FAST_INTERVAL_MS, PATH_FAST_INTERVAL_MS},
+	{SERVING_INTERVAL_MS, 300, 1250},
+	{1250, 300, 1250},
+	{2500, 600, 1250},
+	{5000, 1200, 1250},
+};
 
 static struct witness *find_witness(struct path *path, const struct inet *address)
 {
@@ -91,14 +110,53 @@ static struct witness *find_untried_witness(struct path *path)
 	return NULL;
 }
 
-const struct witness *path_next_probe(struct path *path)
+/*
+ * Silence is a matter of time, so a delayed retry counts for those that were due meanwhile. The last one before the
+ * verdict is never skipped.
+ */
+static unsigned int count_probe(unsigned int unanswered, long long due_count)
 {
+	if (!unanswered || unanswered >= PATH_SILENT_AFTER_PROBES - 1)
+		return unanswered + 1;
+	return (unsigned int)MIN(unanswered + MAX(due_count, 1), PATH_SILENT_AFTER_PROBES - 1);
+}
+
+static void back_off(struct path *path)
+{
+	path->backoff = MIN(path->backoff + 1, ARRAY_SIZE(paces) - 1);
+}
+
+/* A limit also shows in a witness that stops answering after the first probes. */
+static void end_trial(struct path *path)
+{
+	const struct witness *witness = find_witness(path, &path->trial.witness);
+
+	path->trial.is_running = false;
+	if (path->trial.answers && witness && witness->unanswered && !path->backoff)
+		back_off(path);
+}
+
+/* A single answer between two gaps is the mark of a rate limit. After an outage, the answers continue. */
+static void note_missed_answer(struct path *path, struct witness *witness)
+{
+	if (witness->answered_late)
+		back_off(path);
+	witness->answered_late = false;
+	if (inet_same_address(&witness->address, &path->last_answer))
+		path->steady_answers = 0;
+}
+
+const struct witness *path_next_probe(struct path *path, long long now_ms)
+{
+	const long long due_count = (now_ms - path->stepped_ms) / paces[path->backoff].retry_ms;
 	const bool is_silent = path->unanswered >= PATH_SILENT_AFTER_PROBES;
 	struct trial *trial = &path->trial;
 	struct witness *witness = NULL;
 
+	path->stepped_ms = now_ms;
+	trial->awaited_ms = trial->probed_ms;
 	if (trial->is_running && trial->steps++ == TRIAL_STEPS)
-		trial->is_running = false;
+		end_trial(path);
 	if (!trial->is_running) {
 		witness = next_routine_witness(path);
 	} else if (trial->probes < PATH_TRIAL_PROBES) {
@@ -115,23 +173,36 @@ const struct witness *path_next_probe(struct path *path)
 	if (is_silent && !find_untried_witness(path))
 		path->has_tried_all = true;
 	path->retries_gateway = false;
-	witness->unanswered++;
-	path->unanswered++;
+	if (inet_same_address(&witness->address, &trial->witness))
+		trial->probed_ms = now_ms;
+	if (witness->unanswered)
+		note_missed_answer(path, witness);
+	witness->unanswered = count_probe(witness->unanswered, due_count);
+	path->unanswered = count_probe(path->unanswered, due_count);
 	return witness;
 }
 
-long long path_interval_ms(const struct path *path, bool is_serving)
+static long long interval_ms(const struct path *path)
 {
+	const struct pace *pace = &paces[path->backoff];
 	const unsigned int unanswered = gateway_may_answer(path) ? path->witnesses[0].unanswered :
 								   path->unanswered;
 
-	if (path->trial.is_running || path->retries_gateway)
+	if (path->trial.is_running)
+		return pace->trial_ms;
+	if (path->retries_gateway)
 		return PATH_FAST_INTERVAL_MS;
 	if (!path->witness_count)
 		return IDLE_INTERVAL_MS;
 	if (unanswered)
-		return unanswered < FAST_SEARCH_PROBES ? PATH_FAST_INTERVAL_MS : SEARCH_INTERVAL_MS;
-	return is_serving ? SERVING_INTERVAL_MS : IDLE_INTERVAL_MS;
+		return MAX(pace->retry_ms,
+			   unanswered < FAST_SEARCH_PROBES ? 0 : SEARCH_INTERVAL_MS);
+	return MAX(pace->routine_ms, path->is_serving ? 0 : IDLE_INTERVAL_MS);
+}
+
+long long path_due_ms(const struct path *path)
+{
+	return path->stepped_ms + interval_ms(path);
 }
 
 void path_record_answer(struct path *path, const struct inet *address)
@@ -145,6 +216,11 @@ void path_record_answer(struct path *path, const struct inet *address)
 		return;
 	path->retries_gateway = path->has_gateway && witness != path->witnesses &&
 				path->has_tried_all;
+	witness->answered_late = witness->unanswered > GAP_PROBES;
+	if (path->backoff && ++path->steady_answers == STEADY_ANSWERS) {
+		path->backoff--;
+		path->steady_answers = 0;
+	}
 	witness->unanswered = 0;
 	path->unanswered = 0;
 	path->has_tried_all = false;
@@ -209,7 +285,23 @@ void path_start_own_trial(struct path *path)
 		path_start_trial(path, &path->witnesses[0].address);
 }
 
+void path_align_trial(struct path *path, long long now_ms)
+{
+	struct trial *trial = &path->trial;
+
+	if (!trial->witness.family || trial->answers || trial->awaited_ms >= now_ms - TRIAL_MIN_MS)
+		return;
+	/* The first of two more probes has had time for its answer when the second is sent. */
+	trial->steps = trial->probes = MIN(trial->probes, FAILED_TRIAL_PROBES - 2);
+	trial->is_running = true;
+}
+
 bool path_has_failed_trial(const struct path *path)
 {
-	return path->trial.probes >= PATH_TRIAL_PROBES - 1 && !path->trial.answers;
+	return path->trial.probes >= FAILED_TRIAL_PROBES && !path->trial.answers;
+}
+
+bool path_awaits_trial(const struct path *path)
+{
+	return path->trial.is_running && !path->trial.answers && !path_has_failed_trial(path);
 }

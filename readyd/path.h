@@ -7,8 +7,8 @@
  * probed only if there is none, or if it is silent. Silence alone proves nothing, since the witness may be down. In a
  * trial, this node and another one therefore probe the same witness at the same time.
  *
- * At most ten probes are sent per second, because switches with ARP inspection disable a port above fifteen.
- * These functions perform no I/O.
+ * A witness that limits its answers is probed more slowly, until it has answered steadily for a while.
+ * These functions perform no I/O. Times are in milliseconds of CLOCK_MONOTONIC.
  */
 #pragma once
 
@@ -33,18 +33,26 @@ enum path_state {
 
 struct witness {
 	struct inet address;
-	unsigned int unanswered; /* probes since its last answer */
+	/* Probes since its last answer. One that the budget has delayed also counts for those that it replaces. */
+	unsigned int unanswered;
+	bool answered_late; /* its last answer has ended a gap */
 };
 
 struct trial {
 	struct inet witness; /* family 0: there has been none */
 	bool is_running;
 	unsigned int steps, probes, answers;
-	bool has_passed; /* every probe was answered */
+	bool has_passed;      /* every probe was answered */
+	long long probed_ms;  /* of the latest probe */
+	long long awaited_ms; /* of the latest probe that has had time for its answer */
 };
 
-/* Starts zeroed. */
+/* Starts zeroed. The owner sets is_serving. */
 struct path {
+	bool is_serving;
+	long long stepped_ms;
+	size_t backoff; /* 0 unless a witness seems to limit its answers */
+	unsigned int steady_answers;
 	struct witness witnesses[PATH_WITNESSES_MAX];
 	size_t witness_count;
 	bool has_gateway;	 /* it is the first witness */
@@ -65,10 +73,10 @@ bool path_add_witness(struct path *path, const struct inet *address);
 void path_remove_witness(struct path *path, size_t index);
 
 /* Advances by one step. Returns the witness to probe, or NULL. */
-const struct witness *path_next_probe(struct path *path);
+const struct witness *path_next_probe(struct path *path, long long now_ms);
 
-/* Returns the time between the last step and the next one. It can change with each answer. */
-long long path_interval_ms(const struct path *path, bool is_serving);
+/* Returns the time of the next step. It can change with each answer. */
+long long path_due_ms(const struct path *path);
 
 /* Ignores a host that is no witness. */
 void path_record_answer(struct path *path, const struct inet *address);
@@ -84,5 +92,14 @@ void path_start_trial(struct path *path, const struct inet *witness);
 /* Starts a trial of a witness that does not answer, if there is one. The gateway has every other turn. */
 void path_start_own_trial(struct path *path);
 
+/*
+ * Call it when another node has ended its trial. Prolongs this node's unless it has missed an answer meanwhile, because
+ * the witness may have returned between the two.
+ */
+void path_align_trial(struct path *path, long long now_ms);
+
 /* Returns whether the witness of the last trial has answered none of its probes, and none since. */
 bool path_has_failed_trial(const struct path *path);
+
+/* Returns whether a trial has neither had an answer nor failed yet. */
+bool path_awaits_trial(const struct path *path);

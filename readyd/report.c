@@ -25,7 +25,6 @@ static json_t *path_to_json(const struct path_report *path)
 	json_put(object, "mac", json_sanitized_string(path->mac));
 	json_put(object, "in_doubt", json_boolean(path->is_in_doubt));
 	json_put(object, "faulty", json_boolean(path->is_faulty));
-	put_address(object, "gateway", &path->gateway);
 	put_address(object, "heard", &path->heard);
 	put_address(object, "doubted", &path->doubted);
 	put_address(object, "confirmed", &path->confirmed);
@@ -86,7 +85,6 @@ static bool path_from_json(const json_t *object, struct path_report *path)
 	path->is_faulty = json_get_bool(object, "faulty");
 	return STR_CONCAT(path->mac, json_string_or_empty(object, "mac")) < sizeof(path->mac) &&
 	       get_address(object, "address", &path->address) && path->address.family &&
-	       get_address(object, "gateway", &path->gateway) &&
 	       get_address(object, "heard", &path->heard) &&
 	       get_address(object, "doubted", &path->doubted) &&
 	       get_address(object, "confirmed", &path->confirmed);

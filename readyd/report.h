@@ -15,9 +15,8 @@
 struct path_report {
 	struct inet address; /* as in struct readiness_link */
 	char mac[LINK_ADDRESS_TEXT_MAX];
-	bool is_in_doubt; /* the gateway or all witnesses are silent */
-	bool is_faulty;	  /* and they have answered before, or answer another node */
-	struct inet gateway;
+	bool is_in_doubt;      /* the gateway or all witnesses are silent */
+	bool is_faulty;	       /* and they have answered before, or answer another node */
 	struct inet heard;     /* a witness that answers */
 	struct inet doubted;   /* the witness that the question asks the other nodes to try */
 	struct inet confirmed; /* the witness that has passed the trial for the answer */

@@ -28,6 +28,7 @@ struct watched_resource {
 	bool is_reported;	    /* that has been so once, and the report is sent */
 	bool had_problem;	    /* since the last decision, however briefly */
 	long long asked_ms;	    /* when this node last set report.question */
+	size_t answer_count;	    /* of the other nodes, to that question */
 	long long released_ms;	    /* when this node last stopped holding the address */
 	long long action_failed_ms;
 

@@ -91,10 +91,13 @@ static ssize_t send_neighbor_solicitation(int fd, const struct link *link,
 
 int solicit_send(int fd, const struct link *link, const struct solicitation *solicitation)
 {
-	const ssize_t sent = solicitation->target->family == AF_INET ?
-				     send_arp_request(fd, link, solicitation) :
-				     send_neighbor_solicitation(fd, link, solicitation->target);
+	ssize_t sent;
 
+	if (!solicitation->source)
+		return -EADDRNOTAVAIL;
+	sent = solicitation->target->family == AF_INET ?
+		       send_arp_request(fd, link, solicitation) :
+		       send_neighbor_solicitation(fd, link, solicitation->target);
 	return sent < 0 ? -errno : 0;
 }
 

@@ -12,11 +12,12 @@ int solicit_open(const struct link *link, int family);
 
 struct solicitation {
 	const struct inet *target;
-	const struct inet *source;	 /* IPv4 only; NULL: 0.0.0.0 */
+	const struct inet
+		*source; /* an address of the interface; for IPv6 the kernel selects one */
 	const unsigned char *target_mac; /* IPv4 only; NULL: broadcast */
 };
 
-/* Returns 0 or -errno. */
+/* Returns 0 or -errno. Refuses a request without a source, which would claim the target (RFC 5227). */
 int solicit_send(int fd, const struct link *link, const struct solicitation *solicitation);
 
 /*

@@ -7,10 +7,12 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <cmocka.h>
 
 #include "base/buf.h"
+#include "readyd/budget.h"
 #include "readyd/comparison.h"
 
 #define TICK_MS 10
@@ -18,18 +20,32 @@
 #define GATEWAY 1
 #define NEIGHBOR 2
 #define HOST_COUNT 3
+#define LINKS_MAX 9
+#define VLAN_COUNT 8
 #define NEVER (-1)
 
-struct node {
+/* One node's side of a network. */
+struct port {
 	struct path path;
 	int answer_percent[HOST_COUNT]; /* by the last byte of the host's address */
-	long long stepped_ms;
+	long long
+		limit_spent_until_ms; /* the hosts' token bucket for this sender is full from then on */
 	unsigned int probe_count;
 };
 
+struct network {
+	struct port own, other;
+	long long asked_ms;
+	bool is_answered, is_proven;
+};
+
 struct world {
-	struct node own, other;
-	long long now_ms, asked_ms;
+	struct network links[LINKS_MAX];
+	size_t link_count;
+	struct budget own_budget, other_budget;
+	long long limit_interval_ms, limit_burst; /* of the answers to each sender; 0: none */
+	long long now_ms;
+	unsigned int doubt_count; /* ticks in which either node had a doubt */
 	unsigned int seed;
 };
 
@@ -38,85 +54,146 @@ static struct inet host(int number)
 	return inet_from_bytes(AF_INET, (const unsigned char[]){192, 0, 2, (unsigned char)number});
 }
 
-static void tick_node(struct world *world, struct node *node)
+static bool is_within_limit(const struct world *world, struct port *port)
 {
+	const long long until_ms =
+		MAX(port->limit_spent_until_ms, world->now_ms) + world->limit_interval_ms;
+
+	if (until_ms - world->now_ms > world->limit_burst * world->limit_interval_ms)
+		return false;
+	port->limit_spent_until_ms = until_ms;
+	return true;
+}
+
+static void tick_node(struct world *world, bool is_own)
+{
+	struct budget *budget = is_own ? &world->own_budget : &world->other_budget;
 	const struct witness *witness;
+	struct port *next = NULL;
 
-	if (world->now_ms < node->stepped_ms + path_interval_ms(&node->path, node == &world->own))
+	for (size_t i = 0; i < world->link_count; i++) {
+		struct port *port = is_own ? &world->links[i].own : &world->links[i].other;
+
+		if (!next || budget_prefers(budget, &port->path, &next->path, world->now_ms))
+			next = port;
+	}
+	if (!next || budget_step_ms(budget, &next->path) > world->now_ms)
 		return;
-	node->stepped_ms = world->now_ms;
-	witness = path_next_probe(&node->path);
-	node->probe_count += witness != NULL;
-	if (witness && rand_r(&world->seed) % 100 < node->answer_percent[witness->address.bytes[3]])
-		path_record_answer(&node->path, &witness->address);
+	witness = budget_take_step(budget, &next->path, world->now_ms);
+	next->probe_count += witness != NULL;
+	if (witness &&
+	    rand_r(&world->seed) % 100 < next->answer_percent[witness->address.bytes[3]] &&
+	    is_within_limit(world, next))
+		path_record_answer(&next->path, &witness->address);
 }
 
-static bool is_in_doubt(const struct node *node)
+static bool is_in_doubt(const struct port *port)
 {
-	return path_state(&node->path) == PATH_SILENT || path_state(&node->path) == PATH_NO_GATEWAY;
+	return path_state(&port->path) == PATH_SILENT || path_state(&port->path) == PATH_NO_GATEWAY;
 }
 
-static enum comparison compare(const struct world *world)
+static enum comparison compare(const struct network *link)
 {
-	const struct trial *trial = &world->other.path.trial;
+	const struct trial *trial = &link->other.path.trial;
 	struct resource_report own = {.question = 1, .has_rechecked = true, .path_count = 1};
-	struct resource_report other = {.answer = world->asked_ms && !trial->is_running,
-					.path_count = 1};
+	struct resource_report other = {.answer = link->is_answered, .path_count = 1};
 
 	own.paths[0] =
 		(struct path_report){.address = host(9),
-				     .is_in_doubt = is_in_doubt(&world->own),
-				     .doubted = world->own.path.trial.witness,
-				     .has_failed_trial = path_has_failed_trial(&world->own.path)};
+				     .is_in_doubt = is_in_doubt(&link->own),
+				     .doubted = link->own.path.trial.witness,
+				     .has_failed_trial = path_has_failed_trial(&link->own.path)};
 	other.paths[0] = (struct path_report){.address = host(9)};
 	if (trial->has_passed)
 		other.paths[0].confirmed = trial->witness;
 	return compare_nodes(&(struct member_reports){&own, &other}, 1, SOURCE_DAEMON);
 }
 
-/* Returns the time until the other node is proven better, or NEVER. */
+/* Asks and answers as the daemons do. Returns whether the other node has just been proven better. */
+static bool exchange_reports(struct network *link, long long now_ms)
+{
+	struct path *own = &link->own.path;
+
+	if (!is_in_doubt(&link->own) || link->is_proven) {
+		link->asked_ms = 0;
+		link->is_answered = false;
+		return false;
+	}
+	if (link->asked_ms && !link->is_answered) {
+		link->is_answered = !link->other.path.trial.is_running;
+		if (!link->is_answered)
+			return false;
+		path_align_trial(own, now_ms);
+	}
+	link->is_proven = compare(link) == OTHER_IS_BETTER;
+	own->is_serving = !link->is_proven;
+	if (!link->is_proven && !path_awaits_trial(own) &&
+	    now_ms >= link->asked_ms + QUESTION_INTERVAL_MS) {
+		link->asked_ms = now_ms;
+		link->is_answered = false;
+		path_start_own_trial(own);
+		path_start_trial(&link->other.path, &own->trial.witness);
+	}
+	return link->is_proven;
+}
+
+/* Returns the time until the other node is proven better on one more link, or NEVER. */
 static long long run(struct world *world, long long duration_ms)
 {
 	for (long long elapsed_ms = 0; elapsed_ms < duration_ms; elapsed_ms += TICK_MS) {
 		world->now_ms += TICK_MS;
-		tick_node(world, &world->own);
-		tick_node(world, &world->other);
-		if (compare(world) == OTHER_IS_BETTER)
-			return elapsed_ms;
-		if (!is_in_doubt(&world->own)) {
-			world->asked_ms = 0;
-		} else if (!world->other.path.trial.is_running &&
-			   world->now_ms >= world->asked_ms + QUESTION_INTERVAL_MS) {
-			world->asked_ms = world->now_ms;
-			path_start_own_trial(&world->own.path);
-			path_start_trial(&world->other.path, &world->own.path.trial.witness);
+		tick_node(world, true);
+		tick_node(world, false);
+		for (struct network *link = world->links; link < world->links + world->link_count;
+		     link++) {
+			world->doubt_count += is_in_doubt(&link->own) || is_in_doubt(&link->other);
+			if (exchange_reports(link, world->now_ms))
+				return elapsed_ms;
 		}
 	}
 	return NEVER;
 }
 
-static void set_answers(struct node *node, int gateway_percent, int neighbor_percent)
+static void set_answers(struct port *port, int gateway_percent, int neighbor_percent)
 {
-	node->answer_percent[GATEWAY] = gateway_percent;
-	node->answer_percent[NEIGHBOR] = neighbor_percent;
+	port->answer_percent[GATEWAY] = gateway_percent;
+	port->answer_percent[NEIGHBOR] = neighbor_percent;
+}
+
+/* Affects all hosts on the first links. */
+static void set_trunk_answers(struct world *world, size_t link_count, int own_percent,
+			      int other_percent)
+{
+	for (size_t i = 0; i < link_count; i++) {
+		set_answers(&world->links[i].own, own_percent, own_percent);
+		set_answers(&world->links[i].other, other_percent, other_percent);
+	}
 }
 
 /* Only this node knows the neighbor. */
-static struct world healthy_world(bool has_gateway, unsigned int seed)
+static struct world healthy_links(size_t link_count, bool has_gateway, unsigned int seed)
 {
 	const struct inet gateway = host(GATEWAY), neighbor = host(NEIGHBOR);
-	struct world world = {.now_ms = 1000000, .seed = seed};
+	struct world world = {.link_count = link_count, .now_ms = 1000000, .seed = seed};
 
-	if (has_gateway) {
-		path_set_gateway(&world.own.path, &gateway);
-		path_set_gateway(&world.other.path, &gateway);
+	for (struct network *link = world.links; link < world.links + link_count; link++) {
+		link->own.path.is_serving = true;
+		if (has_gateway) {
+			path_set_gateway(&link->own.path, &gateway);
+			path_set_gateway(&link->other.path, &gateway);
+		}
+		assert_true(path_add_witness(&link->own.path, &neighbor));
 	}
-	assert_true(path_add_witness(&world.own.path, &neighbor));
-	set_answers(&world.own, 100, 100);
-	set_answers(&world.other, 100, 100);
+	set_trunk_answers(&world, link_count, 100, 100);
 	assert_int_equal(run(&world, 3000 + seed % 40 * TICK_MS), NEVER);
-	assert_int_equal(path_state(&world.own.path), PATH_FORWARDS);
+	for (size_t i = 0; i < link_count; i++)
+		assert_int_equal(path_state(&world.links[i].own.path), PATH_FORWARDS);
 	return world;
+}
+
+static struct world healthy_world(bool has_gateway, unsigned int seed)
+{
+	return healthy_links(1, has_gateway, seed);
 }
 
 static void test_a_dead_port_or_uplink_is_proven_in_any_phase(void **state)
@@ -125,11 +202,11 @@ static void test_a_dead_port_or_uplink_is_proven_in_any_phase(void **state)
 		struct world dead = healthy_world(true, phase), uplink = dead;
 		struct world without_gateway = healthy_world(false, phase);
 
-		set_answers(&dead.own, 0, 0);
+		set_answers(&dead.links->own, 0, 0);
 		assert_in_range(run(&dead, 5000), 1000, 1700);
-		set_answers(&uplink.own, 0, 100);
+		set_answers(&uplink.links->own, 0, 100);
 		assert_in_range(run(&uplink, 5000), 1000, 1700);
-		set_answers(&without_gateway.own, 0, 0);
+		set_answers(&without_gateway.links->own, 0, 0);
 		assert_in_range(run(&without_gateway, 5000), 1000, 1700);
 	}
 }
@@ -140,11 +217,11 @@ static void test_a_witness_that_is_down_proves_nothing(void **state)
 		for (int neighbor_percent = 0; neighbor_percent <= 100; neighbor_percent += 100) {
 			struct world world = healthy_world(has_gateway, 0);
 
-			set_answers(&world.own, 0, neighbor_percent);
-			set_answers(&world.other, 0, neighbor_percent);
+			set_answers(&world.links->own, 0, neighbor_percent);
+			set_answers(&world.links->other, 0, neighbor_percent);
 			assert_int_equal(run(&world, 600000), NEVER);
-			assert_false(path_is_pending(&world.own.path));
-			assert_int_equal(path_state(&world.own.path),
+			assert_false(path_is_pending(&world.links->own.path));
+			assert_int_equal(path_state(&world.links->own.path),
 					 !neighbor_percent ? PATH_SILENT :
 					 has_gateway	   ? PATH_NO_GATEWAY :
 							     PATH_FORWARDS);
@@ -155,36 +232,144 @@ static void test_a_neighbor_decides_while_the_gateway_is_down(void **state)
 {
 	struct world world = healthy_world(true, 0);
 
-	set_answers(&world.own, 0, 100);
-	set_answers(&world.other, 0, 100);
+	set_answers(&world.links->own, 0, 100);
+	set_answers(&world.links->other, 0, 100);
 	assert_int_equal(run(&world, 20000), NEVER);
-	set_answers(&world.own, 0, 0);
+	set_answers(&world.links->own, 0, 0);
 	assert_in_range(run(&world, 20000), 1000, 5000);
 }
 
 /* With 10 % loss in each direction. */
 static void test_an_hour_of_shared_packet_loss_proves_nothing(void **state)
 {
-	for (unsigned int seed = 1; seed <= 10; seed++) {
-		struct world world = healthy_world(seed % 2, seed);
+	for (unsigned int seed = 1; seed <= 11; seed++) {
+		struct world world = healthy_links(seed <= 10 ? 1 : VLAN_COUNT, seed % 2, seed);
 
-		set_answers(&world.own, 81, 81);
-		set_answers(&world.other, 81, 81);
+		set_trunk_answers(&world, world.link_count, 81, 81);
 		assert_int_equal(run(&world, 3600000), NEVER);
 	}
 }
 
-static void test_at_most_ten_probes_are_sent_per_second(void **state)
+/* Runs for a minute, and checks both nodes' probes in each second. */
+static void expect_probes_per_second(struct world *world, unsigned int most)
 {
-	struct world world = healthy_world(true, 0);
-
-	set_answers(&world.own, 0, 0);
-	set_answers(&world.other, 0, 0);
 	for (int second = 0; second < 60; second++) {
-		world.own.probe_count = world.other.probe_count = 0;
-		assert_int_equal(run(&world, 1000), NEVER);
-		assert_in_range(world.own.probe_count, 1, 10);
-		assert_in_range(world.other.probe_count, 1, 10);
+		unsigned int own = 0, other = 0;
+
+		for (size_t i = 0; i < world->link_count; i++)
+			world->links[i].own.probe_count = world->links[i].other.probe_count = 0;
+		assert_int_equal(run(world, 1000), NEVER);
+		for (size_t i = 0; i < world->link_count; i++) {
+			own += world->links[i].own.probe_count;
+			other += world->links[i].other.probe_count;
+		}
+		assert_in_range(own, 1, most);
+		assert_in_range(other, 1, most);
+	}
+}
+
+static void test_all_links_share_ten_probes_per_second(void **state)
+{
+	for (size_t count = 1; count <= LINKS_MAX; count++) {
+		struct world world = healthy_links(count, true, 0);
+
+		expect_probes_per_second(&world, 5);
+		set_trunk_answers(&world, count, 0, 0);
+		expect_probes_per_second(&world, 10);
+	}
+}
+
+static void test_a_dead_trunk_port_is_proven_on_every_vlan(void **state)
+{
+	for (unsigned int phase = 0; phase < 40; phase++) {
+		struct world world = healthy_links(VLAN_COUNT, true, phase);
+		const long long fault_ms = world.now_ms;
+
+		set_trunk_answers(&world, VLAN_COUNT, 0, 100);
+		assert_in_range(run(&world, 20000), 1000, 2000);
+		for (int i = 1; i < VLAN_COUNT; i++)
+			assert_int_not_equal(run(&world, 20000), NEVER);
+		assert_in_range(world.now_ms - fault_ms, 1000, 8000);
+	}
+}
+
+static void test_silent_links_do_not_starve_another(void **state)
+{
+	struct world world = healthy_links(VLAN_COUNT + 1, true, 0);
+
+	set_trunk_answers(&world, VLAN_COUNT, 0, 0);
+	assert_int_equal(run(&world, 30000), NEVER);
+	set_answers(&world.links[VLAN_COUNT].own, 0, 0);
+	assert_in_range(run(&world, 60000), 1000, 15000);
+}
+
+/* The budget can delay one node's trial of a link, but not the other's. */
+static void test_the_end_of_a_shared_outage_proves_nothing(void **state)
+{
+	for (long long outage_ms = 500; outage_ms < 15000; outage_ms += 70) {
+		struct world world = healthy_links(VLAN_COUNT, true, 0);
+
+		set_trunk_answers(&world, VLAN_COUNT, 0, 0);
+		assert_int_equal(run(&world, outage_ms), NEVER);
+		set_trunk_answers(&world, VLAN_COUNT, 100, 100);
+		assert_int_equal(run(&world, 10000), NEVER);
+		for (size_t i = 0; i < VLAN_COUNT; i++)
+			assert_int_equal(world.links[i].own.path.backoff, 0);
+	}
+}
+
+static void test_a_trial_that_ends_too_early_is_prolonged(void **state)
+{
+	const struct inet gateway = host(GATEWAY);
+	struct path path = {.witness_count = 0};
+	long long now_ms = 1000000;
+
+	path_set_gateway(&path, &gateway);
+	path_start_trial(&path, &gateway);
+	for (int i = 0; i < PATH_TRIAL_PROBES; i++)
+		assert_non_null(path_next_probe(&path, now_ms += PATH_FAST_INTERVAL_MS));
+	path_align_trial(&path, now_ms);
+	assert_true(path_has_failed_trial(&path));
+	path_align_trial(&path, now_ms += 1000);
+	for (int i = 0; i < 2; i++) {
+		assert_true(path_awaits_trial(&path));
+		assert_non_null(path_next_probe(&path, now_ms += PATH_FAST_INTERVAL_MS));
+	}
+	assert_true(path_has_failed_trial(&path));
+}
+
+static void test_a_gateway_that_limits_its_answers_is_probed_more_slowly(void **state)
+{
+	for (long long interval_ms = 500; interval_ms <= 5000; interval_ms += 250)
+		for (long long burst = 1; burst <= 5; burst += 2) {
+			struct world world = healthy_world(true, (unsigned int)burst);
+
+			world.limit_interval_ms = interval_ms;
+			world.limit_burst = burst;
+			assert_int_equal(run(&world, 90000), NEVER);
+			/* A stricter limit looks like an outage at first. */
+			if (interval_ms > 1000)
+				world.doubt_count = 0;
+			assert_int_equal(run(&world, 600000), NEVER);
+			assert_int_equal(world.doubt_count, 0);
+		}
+}
+
+static void test_a_dead_port_is_proven_during_and_after_a_limit(void **state)
+{
+	for (long long burst = 1; burst <= 5; burst++) {
+		struct world limited = healthy_world(true, 0), unlimited;
+
+		limited.limit_interval_ms = 1000;
+		limited.limit_burst = burst;
+		assert_int_equal(run(&limited, 30000), NEVER);
+		unlimited = limited;
+		set_answers(&limited.links->own, 0, 0);
+		assert_in_range(run(&limited, 60000), 1000, 25000);
+		unlimited.limit_interval_ms = 0;
+		assert_int_equal(run(&unlimited, 150000), NEVER);
+		set_answers(&unlimited.links->own, 0, 0);
+		assert_in_range(run(&unlimited, 5000), 1000, 1700);
 	}
 }
 
@@ -195,11 +380,11 @@ static void test_unsolicited_answers_prove_nothing(void **state)
 
 	path_set_gateway(&path, &gateway);
 	path_record_answer(&path, &gateway);
-	assert_non_null(path_next_probe(&path));
+	assert_non_null(path_next_probe(&path, 0));
 	path_record_answer(&path, &stranger);
 	assert_int_equal(path_state(&path), PATH_UNTESTED);
 	path_start_trial(&path, &gateway);
-	assert_non_null(path_next_probe(&path));
+	assert_non_null(path_next_probe(&path, 0));
 	for (int i = 0; i < 2 * PATH_TRIAL_PROBES; i++)
 		path_record_answer(&path, &gateway);
 	assert_false(path.trial.has_passed);
@@ -315,7 +500,13 @@ int main(void)
 		cmocka_unit_test(test_a_witness_that_is_down_proves_nothing),
 		cmocka_unit_test(test_a_neighbor_decides_while_the_gateway_is_down),
 		cmocka_unit_test(test_an_hour_of_shared_packet_loss_proves_nothing),
-		cmocka_unit_test(test_at_most_ten_probes_are_sent_per_second),
+		cmocka_unit_test(test_all_links_share_ten_probes_per_second),
+		cmocka_unit_test(test_a_dead_trunk_port_is_proven_on_every_vlan),
+		cmocka_unit_test(test_silent_links_do_not_starve_another),
+		cmocka_unit_test(test_the_end_of_a_shared_outage_proves_nothing),
+		cmocka_unit_test(test_a_trial_that_ends_too_early_is_prolonged),
+		cmocka_unit_test(test_a_gateway_that_limits_its_answers_is_probed_more_slowly),
+		cmocka_unit_test(test_a_dead_port_is_proven_during_and_after_a_limit),
 		cmocka_unit_test(test_unsolicited_answers_prove_nothing),
 		cmocka_unit_test(test_two_nodes_are_never_better_than_each_other),
 		cmocka_unit_test(test_only_fresh_evidence_proves_anything),
