@@ -186,9 +186,8 @@ open file are not saved. An absolute path.</longdesc>
       <longdesc lang="en">Each file counts as at least 4 KiB; 0 means no limit. At the limit, local
 files that the source lacks stay in place, the node reports it, and
 replication continues. Local files that must be overwritten are saved up to
-twice the limit, and then not overwritten. The newest conflict of a path is
-never deleted automatically; older ones move to the trash. Range: 0 to
-1000000000.</longdesc>
+twice the limit, and then not overwritten. Conflicts are never deleted
+automatically. Range: 0 to 1000000000.</longdesc>
       <shortdesc lang="en">size limit of the conflict store in MiB</shortdesc>
       <content type="integer" default="1024"/>
     </parameter>

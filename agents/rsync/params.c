@@ -221,8 +221,8 @@ const struct param rsync_params[] = {
 		.brief = "size limit of the conflict store in MiB",
 		.help = "Each file counts as at least 4 KiB; 0 means no limit. At the limit, local files that the "
 			"source lacks stay in place, the node reports it, and replication continues. Local files that "
-			"must be overwritten are saved up to twice the limit, and then not overwritten. The newest "
-			"conflict of a path is never deleted automatically; older ones move to the trash.",
+			"must be overwritten are saved up to twice the limit, and then not overwritten. Conflicts are "
+			"never deleted automatically.",
 	},
 	{
 		CONFIG_PARAM(PARAM_DURATION, trash_age),

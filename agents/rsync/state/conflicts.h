@@ -4,8 +4,8 @@
  * and the place that rsync/state/conflict_home.h describes with mode=live.
  *
  * It contains directories ("sets") named DATE-TIME[.N]-GENERATION (UTC), in which saved files keep
- * their paths. Only the administrator removes the newest conflict of a path; older ones move to the
- * trash (rsync/state/trash.h). That has the same layout, and uses the functions that take a descriptor.
+ * their paths. Only the administrator removes a conflict. The trash (rsync/state/trash.h) has the same
+ * layout, and uses the functions that take a descriptor.
  */
 #pragma once
 

@@ -627,18 +627,3 @@ int trash_back_up(const struct daemon_context *ctx, int *store, const struct con
 	/* On a full disk, only deletions can free space, so they must not depend on the trash. */
 	return r > 0 || r == -ENOSPC || r == -EDQUOT ? 0 : r;
 }
-
-bool trash_take(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-		int top_fd, const struct fs_entry *e)
-{
-	int r;
-
-	if (!ctx->config->trash_age || (*store < 0 && trash_open(ctx->config, true, store, NULL)) ||
-	    !trash_can_keep(ctx, *store, trash_entry_cost(e, trash_min_cost(ctx->config, *store)),
-			    &(struct trash_usage){.accounted_bytes = 0}))
-		return false;
-	r = conflicts_save(*store, set, top_fd, e, false);
-	if (r > 0)
-		trash_count_entry(ctx, *store, e);
-	return r >= 0;
-}

@@ -58,13 +58,6 @@ int trash_open(const struct rsync_config *config, bool create, int *ret_store, s
 int trash_back_up(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
 		  int top_fd, const struct fs_entry *entry, bool may_copy);
 
-/*
- * Like trash_back_up(), for an entry that must not be lost. Returns true only if the trash contains
- * it now, and has room to keep it.
- */
-bool trash_take(const struct daemon_context *ctx, int *store, const struct conflict_set_id *set,
-		int top_fd, const struct fs_entry *entry);
-
 /* Returns the bytes that even an empty entry counts against the size limit. `fd` is on the trash's filesystem. */
 uint64_t trash_min_cost(const struct rsync_config *config, int fd);
 uint64_t trash_entry_cost(const struct fs_entry *entry, uint64_t min_cost);

@@ -29,9 +29,6 @@
 
 #define INSTALL_DISPLACED_PATH STAGING_TEMP_DIR "/displaced"
 #define LOGGED_CONFLICTS_MAX 20 /* conflicts that are logged by name in one pass */
-/* These bound the time that one new conflict spends on older ones of its path. */
-#define OLDER_CONFLICT_SETS_SEARCHED 256
-#define OLDER_CONFLICTS_MOVED_MAX 4
 
 /*
  * How full the conflict store may be for a file to be saved, in multiples of conflict_limit.
@@ -350,7 +347,6 @@ void installer_close(struct installer *in)
 	prefix_check_end(&in->prefix_check);
 	walk_release(&in->new_tree.walk);
 	walk_release(&in->conflict_store_walk);
-	conflicts_release_sets(&in->older_conflict_sets);
 	removal_release(&in->removal);
 	if (in->conflict_store_bytes != UINT64_MAX) {
 		ctx->pass_history->conflict_store_bytes = in->conflict_store_bytes;
@@ -388,54 +384,6 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 	return &in->conflict_set;
 }
 
-/*
- * Moves the conflict that a set contains for the path of `newer` to the trash. It stays if a program
- * can still write to it, or if the trash cannot keep it. Returns whether it was moved.
- */
-static bool move_older_conflict_to_trash(struct installer *in, const char *set,
-					 const struct fs_entry *newer)
-{
-	AUTO_FS_ENTRY struct fs_entry older = FS_ENTRY_INIT;
-	AUTO_BUF struct buf path = BUF_INIT;
-	AUTO_CLOSE int set_fd = -1;
-	struct fs_entry in_set;
-
-	buf_addf(&path, "%s/%s", set, newer->path);
-	if (buf_error(&path) || conflict_set_is_legacy(set) ||
-	    entry_open(in->conflicts_fd, path.data, &older) || !is_file_or_link(&older) ||
-	    entry_same_inode(&older, newer) || entry_is_open_for_writing(&older) ||
-	    untrusted_dir_open_subdir(in->conflicts_fd, set, &set_fd))
-		return false;
-	in_set = older;
-	in_set.path = newer->path;
-	if (!trash_take(in->ctx, &in->trash_fd, install_get_conflict_set(in), set_fd, &in_set))
-		return false;
-	if (conflicts_remove(in->conflicts_fd, &older) < 0)
-		return false;
-	in->conflict_store_bytes -=
-		MIN(in->conflict_store_bytes, conflicts_entry_used_bytes(&older));
-	return true;
-}
-
-/* Without this, a file that is written on every node would fill the store with its versions. */
-static void move_older_conflicts_to_trash(struct installer *in, const struct fs_entry *newer)
-{
-	struct conflict_set_list *sets = &in->older_conflict_sets;
-	int moved = 0;
-
-	if (!in->conflicts_saved) {
-		conflicts_release_sets(sets);
-		*sets = conflicts_list_sets(in->conflicts_fd);
-	}
-	for (int i = sets->count - 1; i >= MAX(sets->count - OLDER_CONFLICT_SETS_SEARCHED, 0) &&
-				      moved < OLDER_CONFLICTS_MOVED_MAX;
-	     i--)
-		moved += move_older_conflict_to_trash(in, sets->items[i]->d_name, newer);
-	if (moved && in->conflicts_saved < LOGGED_CONFLICTS_MAX)
-		log_line(in->ctx->log, LOG_NOTICE, "moved the previous conflict of %s to the trash",
-			 newer->path);
-}
-
 static int install_open_conflict_store(struct installer *in)
 {
 	const struct rsync_config *config = in->ctx->config;
@@ -464,8 +412,6 @@ static int install_save_conflict(struct installer *in, const struct fs_entry *e,
 		install_start_measuring_conflicts(in);
 	if (limit && !in->ignore_conflict_limit && in->conflict_store_bytes >= limit)
 		return -ENOBUFS;
-	if (e->st.stx_size) /* an empty file is saved only because it is open */
-		move_older_conflicts_to_trash(in, e);
 	r = conflicts_save(in->conflicts_fd, install_get_conflict_set(in), in->top_fd, e, false);
 	if (r <= 0)
 		return r;

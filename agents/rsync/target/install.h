@@ -78,8 +78,6 @@ struct installer {
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
 	bool conflict_home_updated;
 	struct conflict_set_id conflict_set;
-	struct conflict_set_list
-		older_conflict_sets;   /* listed before the first conflict is saved */
 	uint64_t conflict_store_bytes; /* UINT64_MAX: not measured */
 
 	/* The work of installer_step(). */

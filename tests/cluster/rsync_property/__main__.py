@@ -130,11 +130,7 @@ class Run:
 
     def check_conflicts(self, node: Node, excused: Callable[[str], bool] = lambda _: False) -> None:
         saved = local_records(node.conflicts)
-        # The trash may hold older conflicts of a path that has a newer one.
-        paths = {os.path.relpath(path, node.conflicts).partition('/')[2] for path in saved}
-        older = [records for path, records in local_records(node.displaced).items()
-                 if os.path.relpath(path, node.displaced).partition('/')[2] in paths]
-        if lost := self.local.journal.difference(*saved.values(), *older, *local_records(node.trash).values()):
+        if lost := self.local.journal.difference(*saved.values(), *local_records(node.trash).values()):
             raise Violation(f'invariant 1: local writes were destroyed: {sorted(lost)}')
         copies = [path for path, records in saved.items()
                   if not records and not excused(os.path.relpath(path, node.conflicts).partition('/')[2]) and

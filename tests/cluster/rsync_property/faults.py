@@ -5,8 +5,8 @@ A run is a list of steps, each a method of Run with an optional node: n1, n2, n3
 ends all faults and checks that
 
 - the nodes converge without a command, unless a status asks for "accept";
-- every content that no user deleted or overwrote is in place, in a listed conflict, or in the trash as an older version
-  of one. The only exception is a content whose last copy was destroyed by a power loss or a revert itself;
+- every content that no user deleted or overwrote is in place or in a listed conflict. The only exception is a content
+  whose last copy was destroyed by a power loss or a revert itself;
 - no file that was never changed has become a conflict.
 """
 
@@ -28,15 +28,6 @@ NODES = ['n1', 'n2', 'n3']
 CLONE = f'{RESOURCE}-clone'
 STORES = ['conflicts', 'trash']
 ACCEPT_AFTER = 15  # seconds for which the cluster gets the chance to recover without "accept"
-
-
-def superseded(conflicts: list[str]) -> list[str]:
-    """Returns the files in a node's trash that have the path of one of its conflicts."""
-    found = []
-    for conflict in conflicts:
-        tree, _, name = conflict.partition('/.quorate/conflicts/')
-        found += [str(saved / name.partition('/')[2]) for saved in Path(tree, '.quorate/trash/v1').glob('*')]
-    return found
 
 
 def resource_xml() -> str:
@@ -261,7 +252,7 @@ class Run:
                 self.accept()
         wait_until_clear(self.divergence, self.timeout)
         conflicts = [path for machine in self.machines for path in machine.conflicts()]
-        found = self.contents.found_in(files(self.machines[0].tree) + conflicts + superseded(conflicts))
+        found = self.contents.found_in(files(self.machines[0].tree) + conflicts)
         if self.trash_counts:
             found = found.union(*map(self.stored_on, self.machines))
         if lost := [name for content, name in self.contents.expected.items() if content not in found]:
