@@ -174,11 +174,11 @@ mounted on it.</longdesc>
     </parameter>
     <parameter name="conflict_dir" unique="0" required="0" reloadable="0">
       <longdesc lang="en">Where a target saves local files before it overwrites or deletes them, in
-subdirectories named after the time and generation. The default is a directory
-outside the replicated one, to which its .quorate/conflicts links, or, with
-mode=snapshot, DIRECTORY.snapshots/.conflicts. Give each resource its own.
-Keep it on the same mount: otherwise files are copied, and later writes to an
-open file are not saved. An absolute path.</longdesc>
+subdirectories named after the time and generation. The default is
+.quorate/conflicts in the replicated directory or, with mode=snapshot,
+DIRECTORY.snapshots/.conflicts. Give each resource its own. Keep it on the
+same mount: otherwise files are copied, and later writes to an open file are
+not saved. An absolute path.</longdesc>
       <shortdesc lang="en">conflict store</shortdesc>
       <content type="string"/>
     </parameter>

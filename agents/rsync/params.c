@@ -207,8 +207,7 @@ const struct param rsync_params[] = {
 		.brief = "conflict store",
 		.help = "Where a target saves local files before it overwrites or deletes them, in "
 			"subdirectories named after the time and generation. The default is "
-			"a directory outside the replicated one, to which its .quorate/conflicts links, "
-			"or, with mode=snapshot, "
+			".quorate/conflicts in the replicated directory or, with mode=snapshot, "
 			"DIRECTORY.snapshots/.conflicts. Give each resource its own. Keep it on the same mount:"
 			" otherwise files are copied, and later writes to an open file are not "
 			"saved.",

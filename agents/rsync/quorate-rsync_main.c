@@ -29,6 +29,7 @@
 #include "rsync/daemon/daemon.h"
 #include "rsync/health.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -43,6 +44,7 @@
 #define CLI_PROGRESS_BAR_WIDTH 40 /* characters */
 
 struct conflicts_command {
+	const char *directory; /* the replicated one */
 	bool from_trash;
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
@@ -250,7 +252,7 @@ static bool trash_entry_was_modified(const struct fs_entry *e)
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
-static void cli_visit_saved_entry(struct conflicts_command *v, int store, const struct fs_entry *e)
+static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct fs_entry *e)
 {
 	const char *path = strchr(e->path, '/') + 1;
 	const bool directory = entry_is_directory(e);
@@ -272,6 +274,8 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, const 
 		return;
 	}
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
+	if (!v->from_trash)
+		conflict_backup_forget(v->directory, e);
 	r = cli_restore_entry(store, e, v->destination_fd);
 	if (r && !v->first_error)
 		v->first_error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s",
@@ -315,6 +319,7 @@ static int cli_list_or_restore(const struct rsync_config *config, struct conflic
 	r = v->restore_path ? trusted_path_open(destination, &top_fd, v->fault) : 0;
 	if (r)
 		return r;
+	v->directory = config->directory;
 	v->destination_fd = top_fd;
 	if (store >= 0)
 		list_or_restore_saved_files(v, store, v->from_trash);
@@ -353,7 +358,7 @@ static bool cli_is_valid_timestamp(const char *text)
 	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
 }
 
-/* The conflicts may be in the state directory, which the daemon's environment can override. */
+/* The backup of the conflicts may be in the state directory, which the daemon's environment can override. */
 static void cli_adopt_state_directory(const struct local_daemon *daemon)
 {
 	static const char prefix[] = "QUORATE_STATEDIR=";

@@ -141,7 +141,7 @@ numbers() {
 }
 
 all_numbers() {
-	on "$1" sh -c "cd $tree && find . .quorate/conflicts/ -name 'f[0-9]*' -type f | xargs grep -H ''" |
+	on "$1" sh -c "cd $tree && find . -name 'f[0-9]*' -type f | xargs grep -H ''" |
 		sed -E 's,.*/(f[0-9]+):,\1 ,' | sort >"$2"
 }
 

@@ -12,6 +12,8 @@
  *		runs one batch
  *	rsync-pass prewarmed NAME=VALUE... -- +PATH...
  *		runs the batch with a prewarmed rsync, after SIGUSR1
+ *	rsync-pass backup NAME=VALUE...
+ *		updates the second links of the conflicts
  *
  * NAME=VALUE are the agent's parameters; directory is the local directory. In addition, address
  * replaces 127.0.0.1 as the source's address; generation, known, files, since, next_since and gone
@@ -36,6 +38,7 @@
 #include "rsync/source/rsyncd.h"
 #include "rsync/source/source.h"
 #include "rsync/state/changes.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
@@ -358,7 +361,9 @@ int main(int argc, char **argv)
 		return 2;
 	log_init(&here.log, "rsync-pass", NULL);
 	r = prepare(&here, argv + 2, &fault);
-	if (!r)
+	if (!r && !strcmp(argv[1], "backup"))
+		r = conflict_backup_update(here.config->directory, 0, &(unsigned long){0});
+	else if (!r)
 		r = !strcmp(argv[1], "serve")  ? serve(&here, &fault) :
 		    !strcmp(argv[1], "source") ? watch(&here, &fault) :
 						 pass(&here, argv[1], &fault);

@@ -5,7 +5,7 @@
 # directories on tmpfs. Source it after tests/check.sh.
 #
 #	scene_enter "$@"      first command of a test: re-executes it in private namespaces
-#	scene_trees N         new directories src and dst in $work, src with N files in d/; dst's conflicts are in $work/.quorate
+#	scene_trees N         new directories src and dst in $work, src with N files in d/
 #	serve [NAME=VALUE...] starts the module of src; its process is $server
 #	full, allowed, conflicts, batch [NAME=VALUE...]
 #	                      a pass into dst; its result is $said, its exit status $rc
@@ -46,7 +46,7 @@ unserve() {
 scene_trees() {
 	local i
 	unserve
-	rm -rf "$work/src" "$work/dst" "$work/dst.snapshots" "$work/.quorate"
+	rm -rf "$work/src" "$work/dst" "$work/dst.snapshots"
 	mkdir -p "$work/src/d" "$work/dst"
 	for ((i = 0; i < $1; i++)); do
 		echo "$i" >"$work/src/d/$i"

@@ -20,7 +20,7 @@
 #include "rsync/config.h"
 #include "rsync/daemon/certificate.h"
 #include "rsync/source/source.h"
-#include "rsync/state/conflict_home.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/trash.h"
 #include "rsync/state/trusted_path.h"
@@ -402,21 +402,6 @@ static void daemon_check_filter_file(struct daemon *d)
 	d->filter_file_changed = changed;
 }
 
-static void daemon_check_conflicts(struct daemon *d)
-{
-	const struct rsync_config *config = d->instance.config;
-	const int r = conflicts_use_home(config) ? conflict_home_update(config->directory, false) :
-						   0;
-
-	if (r && r != d->conflict_home_error)
-		log_line(
-			&d->instance.log, LOG_WARNING,
-			"cannot move the conflicts out of %s: %s; set conflict_dir to protect them from deployments",
-			config->directory, strerror(-r));
-	d->conflict_home_error = r;
-	conflicts_find_newest_set(config, d->local_copy.pass_history.newest_conflict_dir);
-}
-
 static void daemon_on_tick(void *data)
 {
 	struct daemon *d = data;
@@ -435,7 +420,10 @@ static void daemon_on_tick(void *data)
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
 	d->local_copy.pass_history.trash.on_source = d->local_source != NULL;
 	trash_enforce_limits(&d->instance.ctx);
-	daemon_check_conflicts(d);
+	conflicts_find_newest_set(d->instance.config,
+				  d->local_copy.pass_history.newest_conflict_dir);
+	if (conflicts_are_inside(d->instance.config))
+		conflict_backup_update_if_due(&d->instance.ctx);
 	if (d->instance.config->mode == CONFIG_MODE_SNAPSHOT)
 		snapshot_retire_old(d->instance.config->directory);
 	if (d->instance.config->transport == CONFIG_TRANSPORT_TLS)
@@ -648,9 +636,6 @@ static void daemon_shut_down(struct daemon *d)
 {
 	source_stop(&d->local_source);
 	follower_stop(d);
-	/* Releases up to 0.3.0 refuse the link to the home. A daemon that did not get the lock must not touch it. */
-	if (d->instance.ctx.receipt_context)
-		conflict_home_remove_if_empty(d->instance.config->directory);
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->local_copy);

@@ -69,7 +69,6 @@ struct daemon {
 	struct cluster cluster;
 	struct loop_timer tick_timer, ready_timeout_timer, resume_serving_timer;
 	bool filter_file_changed; /* its rules differ from those in use */
-	int conflict_home_error;  /* the last result of conflict_home_update() */
 	bool attribute_resend_due; /* Corosync was down, so Pacemaker may have lost the node attributes */
 
 	/* Requests. */

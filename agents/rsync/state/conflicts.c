@@ -12,7 +12,7 @@
 
 #include "base/untrusted_dir.h"
 #include "rsync/config.h"
-#include "rsync/state/conflict_home.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/guard.h"
 #include "rsync/state/trusted_path.h"
@@ -38,18 +38,20 @@ static int open_store_beside_snapshots(const char *directory, bool create, int *
 	return fault_set_errno(fault, r, "cannot open %s/" SNAPSHOT_CONFLICTS_NAME, path.data);
 }
 
-bool conflicts_use_home(const struct rsync_config *config)
+bool conflicts_are_inside(const struct rsync_config *config)
 {
 	return !config->conflict_dir && config->mode != CONFIG_MODE_SNAPSHOT;
 }
 
 int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd, struct fault *fault)
 {
-	if (conflicts_use_home(config))
-		return conflict_home_open(config->directory, ret_fd) ?
-			       private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_fd,
-						fault) :
-			       0;
+	if (conflicts_are_inside(config)) {
+		/* A daemon of release 0.4.0 may still be running, and use its home. */
+		if (!private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_fd, NULL) ||
+		    !conflict_backup_open_home(config->directory, ret_fd))
+			return 0;
+		return private_dir_open(config->directory, CONFLICTS_SUBDIR_NAME, ret_fd, fault);
+	}
 	if (!config->conflict_dir)
 		return open_store_beside_snapshots(config->directory, create, ret_fd, fault);
 	return create ? trusted_path_mkdirs(config->conflict_dir, ret_fd, fault) :
@@ -165,41 +167,21 @@ bool conflicts_measure_step(struct dir_walk *walk, uint64_t *bytes)
 	return true;
 }
 
-/* Names the home by its link, which is shorter and well known, unless that has been removed. */
-static void format_store_path(const struct rsync_config *config, int store,
-			      char path[CONFLICTS_PATH_MAX])
-{
-	const char *below = conflicts_use_home(config) ?
-				    "/" CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME :
-				    SNAPSHOTS_DIR_SUFFIX "/" SNAPSHOT_CONFLICTS_NAME;
-	char link[32];
-	ssize_t length;
-
-	(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s%s",
-		       config->conflict_dir ? config->conflict_dir : config->directory,
-		       config->conflict_dir ? "" : below);
-	if (!access(path, F_OK))
-		return;
-	(void)snprintf(link, sizeof(link), "/proc/self/fd/%d", store);
-	length = readlink(link, path, CONFLICTS_PATH_MAX - 1);
-	if (length > 0)
-		path[length] = '\0';
-}
-
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
-	char store_path[CONFLICTS_PATH_MAX];
+	const char *below = conflicts_are_inside(config) ?
+				    "/" CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME :
+				    SNAPSHOTS_DIR_SUFFIX "/" SNAPSHOT_CONFLICTS_NAME;
 	AUTO_CLOSE int store = -1;
 
 	*path = '\0';
 	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
-	for (int i = sets.count - 1; i >= 0 && !*path; i--) {
-		if (conflict_set_is_legacy(sets.items[i]->d_name))
-			continue;
-		format_store_path(config, store, store_path);
-		(void)snprintf(path, CONFLICTS_PATH_MAX, "%.410s/%.95s", store_path,
-			       sets.items[i]->d_name);
-	}
+	for (int i = sets.count - 1; i >= 0 && !*path; i--)
+		if (!conflict_set_is_legacy(sets.items[i]->d_name))
+			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s%s/%.95s",
+				       config->conflict_dir ? config->conflict_dir :
+							      config->directory,
+				       config->conflict_dir ? "" : below, sets.items[i]->d_name);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The conflict store: the parameter conflict_dir, or else DIRECTORY.snapshots/.conflicts with mode=snapshot
- * and the place that rsync/state/conflict_home.h describes with mode=live.
+ * and .quorate/conflicts with mode=live.
  *
  * It contains directories ("sets") named DATE-TIME[.N]-GENERATION (UTC), in which saved files keep
  * their paths. Only the administrator removes a conflict. The trash (rsync/state/trash.h) has the same
@@ -37,10 +37,10 @@ struct conflict_set_list {
 	int count;	       /* -errno if the store cannot be read */
 };
 
-/* Returns whether the store is the one of rsync/state/conflict_home.h. */
-bool conflicts_use_home(const struct rsync_config *config);
+/* Returns whether the store is .quorate/conflicts, which rsync/state/conflict_backup.h protects. */
+bool conflicts_are_inside(const struct rsync_config *config);
 
-/* Opens the store; `create` does not apply to the home. Returns 0, or -errno with the fault set. */
+/* Opens the store; `create` does not apply to .quorate/conflicts. Returns 0, or -errno with the fault set. */
 int conflicts_open(const struct rsync_config *config, bool create, int *ret_fd,
 		   struct fault *fault);
 

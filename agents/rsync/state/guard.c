@@ -249,8 +249,13 @@ int guard_create_private_dirs(const char *directory, struct fault *fault)
 					  fault);
 	}
 	/* Opening the conflict store later reports any error, and follows no symbolic link. */
-	if (!r)
+	if (!r && faccessat(private_dir, CONFLICTS_SUBDIR_NAME, F_OK, AT_SYMLINK_NOFOLLOW) < 0 &&
+	    errno == ENOENT) {
+		/* This file identifies the store, and `rsync --delete --exclude=.git*` leaves it. */
+		(void)unlinkat(private_dir, GIT_IGNORE_FILE, 0);
+		private_dir_hide_from_git(private_dir);
 		(void)mkdirat(private_dir, CONFLICTS_SUBDIR_NAME, 0700);
+	}
 	return r;
 }
 

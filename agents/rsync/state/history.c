@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "base/deadline.h"
+#include "daemon/blocking_job.h"
 
 /* a deployment may add this many paths to a directory of any size */
 #define DEPLOYMENT_EXTRA_PATHS_ALLOWED 10
@@ -19,6 +20,7 @@ void history_release(struct pass_history *history)
 	changes_clear(&history->deferred_deletions);
 	changes_clear(&history->content_unverified_files);
 	changes_clear(&history->path_sample);
+	blocking_job_abandon(&history->conflict_backup.job);
 	trash_release(&history->trash);
 }
 

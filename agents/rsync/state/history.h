@@ -12,6 +12,7 @@
 #include <stddef.h>
 
 #include "rsync/state/changes.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/conflicts.h"
 #include "rsync/state/path_times.h"
 #include "rsync/state/trash.h"
@@ -53,6 +54,7 @@ struct pass_history {
 	uint64_t conflict_store_bytes; /* according to the last pass that measured it */
 	bool conflict_store_measured;
 	char newest_conflict_dir[CONFLICTS_PATH_MAX]; /* see conflicts_find_newest_set() */
+	struct conflict_backup conflict_backup;
 	struct trash trash;
 	struct trashed_deletions trashed_deletions;
 };

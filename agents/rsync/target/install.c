@@ -14,7 +14,6 @@
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "base/selinux.h"
-#include "rsync/state/conflict_home.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/entry.h"
 #include "rsync/state/filter.h"
@@ -386,15 +385,11 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 
 static int install_open_conflict_store(struct installer *in)
 {
-	const struct rsync_config *config = in->ctx->config;
 	int r = 0;
 
-	/* If this fails, the store is inside the directory, and the daemon reports that. */
-	if (!in->conflict_home_updated && conflicts_use_home(config))
-		(void)conflict_home_update(config->directory, true);
-	in->conflict_home_updated = true;
 	if (in->conflicts_fd < 0)
-		r = conflicts_open(config, true, &in->conflicts_fd, in->error ? NULL : &in->fault);
+		r = conflicts_open(in->ctx->config, true, &in->conflicts_fd,
+				   in->error ? NULL : &in->fault);
 	in->error = in->error ? in->error : r;
 	return r;
 }

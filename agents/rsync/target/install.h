@@ -76,7 +76,6 @@ struct prefix_check {
 struct installer {
 	const struct daemon_context *ctx; /* NULL while the installer is closed */
 	int top_fd, staging_fd, receipts_fd, conflicts_fd, trash_fd;
-	bool conflict_home_updated;
 	struct conflict_set_id conflict_set;
 	uint64_t conflict_store_bytes; /* UINT64_MAX: not measured */
 

@@ -20,7 +20,7 @@
 #include "base/untrusted_dir.h"
 #include "base/selinux.h"
 #include "rsync/config.h"
-#include "rsync/state/conflict_home.h"
+#include "rsync/state/conflict_backup.h"
 #include "rsync/state/daemon_context.h"
 #include "rsync/state/filter.h"
 #include "rsync/state/guard.h"
@@ -221,6 +221,7 @@ static int adopt_directory(const struct snapshots *s, const char *directory,
 	const struct rsync_config config = {.directory = directory};
 	struct directory_state dir = {.generation = 0};
 
+	conflict_backup_dissolve(directory);
 	if (s->count) {
 		(void)guard_inspect_directory(&config, NULL, &dir, NULL);
 		format_next_name(s, MAX(dir.generation, snapshot_generation(s, s->count - 1)),
@@ -254,7 +255,8 @@ int snapshot_init_layout(const char *directory, struct fault *fault)
 	/* Inside the snapshots, the stores of mode=live would be copied forever. */
 	if (!r && !private_dir_open(directory, "", &private_dir, NULL)) {
 		(void)renameat(private_dir, "trash", s.store_fd, ".trash");
-		conflict_home_move_store(directory, s.store_fd, SNAPSHOT_CONFLICTS_NAME);
+		(void)renameat(private_dir, CONFLICTS_SUBDIR_NAME "/", s.store_fd,
+			       SNAPSHOT_CONFLICTS_NAME);
 	}
 	return fault_set_errno(fault, r, "cannot convert %s to a snapshot", directory);
 }
