@@ -21,8 +21,7 @@ int rsync_status_print(const struct rsync_status *s, struct buf *text)
 		 s->is_source, s->quorate, s->serving, s->dir_check_failed, s->deletions_held,
 		 s->failing, (unsigned long long)s->generation, (unsigned long long)s->sequence,
 		 s->lag_s, (unsigned long long)s->pending_paths, s->score, s->has_conflicts,
-		 s->filter_file_changed, s->source_hook_failed, s->obstacle_is_certificate,
-		 s->message);
+		 s->has_warning, s->source_hook_failed, s->obstacle_is_certificate, s->message);
 	if (*s->obstacle)
 		buf_addf(text, "%s\n", s->obstacle);
 	return buf_error(text);
@@ -72,7 +71,7 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status)
 					    .deletions_held = values[4],
 					    .failing = values[5],
 					    .has_conflicts = conflicts,
-					    .filter_file_changed = filter_changed,
+					    .has_warning = filter_changed,
 					    .source_hook_failed = hook_failed,
 					    .obstacle_is_certificate = certificate,
 					    .generation = (uint64_t)values[6],
@@ -93,7 +92,7 @@ static enum role_state health_evaluate_source(const struct rsync_status *s, stru
 	}
 	/* The source keeps serving while a loss of quorum is unconfirmed. */
 	if (s->serving && !s->failing) {
-		if (s->has_conflicts || s->filter_file_changed || s->source_hook_failed)
+		if (s->has_conflicts || s->has_warning || s->source_hook_failed)
 			(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 		return ROLE_ACTIVE;
 	}
@@ -116,7 +115,7 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 	if (lag > config->lag_degraded) /* lag_fail is never shorter */
 		(void)fault_set(fault, FAULT_GENERIC, 0, "out of sync for %lld s%s%s", s->lag_s,
 				*reason ? ": " : "", reason);
-	else if (has_error || *s->obstacle || s->filter_file_changed)
+	else if (has_error || *s->obstacle || s->has_warning)
 		(void)fault_set(fault, FAULT_GENERIC, 0, "%s", reason);
 	else
 		return ROLE_STANDBY;

@@ -24,8 +24,8 @@ struct rsync_status {
 	bool deletions_held;   /* deletions over the limit wait for the administrator */
 	bool failing;	       /* the last pass, the watcher or a hook failed; see `message` */
 	bool has_conflicts;    /* the conflict store is not empty; earlier releases omit this key */
-	/* filter_file was edited or differs from the source's; see `message`. Earlier releases omit this key. */
-	bool filter_file_changed;
+	/* `message` is a warning, although replication works. Its key is "filter_changed"; earlier releases omit it. */
+	bool has_warning;
 	/* A hook of a source has failed, which is only a warning; see `message`. Earlier releases omit this key. */
 	bool source_hook_failed;
 	bool obstacle_is_certificate;

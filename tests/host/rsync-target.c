@@ -5,7 +5,7 @@
  *
  * Messages are read from stdin, until end of file. "+PATH", "-PATH" and "/PATH" are changes, and
  * tabs separate several in one message. "full" announces a full comparison. "tell" prints the state
- * of the target in one line, and maintains the trash. "source" applies a source's limits to the trash.
+ * of the target in one line, and maintains the trash.
  * "allow" is the administrator's command of that name.
  */
 
@@ -106,8 +106,6 @@ static void readable(int fd, short events, void *data)
 	} else {
 		if (!strcmp(here->line.data, "tell"))
 			tell(here);
-		else if (!strcmp(here->line.data, "source"))
-			here->history.trash.on_source = true;
 		else if (!strcmp(here->line.data, "allow"))
 			target_start_manual_sync(here->target, true, allowed, NULL);
 		else if (here->line.length > 1)

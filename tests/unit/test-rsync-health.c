@@ -25,7 +25,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 					     .score = -5,
 					     .deletions_held = true,
 					     .has_conflicts = true,
-					     .filter_file_changed = true,
+					     .has_warning = true,
 					     .message = "sync failed",
 					     .obstacle = "this copy is outdated"};
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -34,7 +34,7 @@ static void test_rsync_daemon_status_round_trip(void **state)
 	assert_int_equal(rsync_status_print(&printed, &text), 0);
 	assert_int_equal(rsync_status_parse(text.data, &read), 0);
 	assert_true(read.is_source && read.quorate && read.deletions_held && read.has_conflicts);
-	assert_true(read.filter_file_changed);
+	assert_true(read.has_warning);
 	assert_false(read.serving || read.dir_check_failed || read.failing);
 	assert_int_equal(read.generation, 1ULL << 40);
 	assert_int_equal(read.lag_s, 3);
@@ -57,10 +57,10 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 		{{.is_source = true, .serving = true, .has_conflicts = true, .message = "x"},
 		 ROLE_ACTIVE,
 		 true},
-		{{.is_source = true, .serving = true, .filter_file_changed = true, .message = "x"},
+		{{.is_source = true, .serving = true, .has_warning = true, .message = "x"},
 		 ROLE_ACTIVE,
 		 true},
-		{{.filter_file_changed = true, .message = "x"}, ROLE_STANDBY_DEGRADED, true},
+		{{.has_warning = true, .message = "x"}, ROLE_STANDBY_DEGRADED, true},
 		{{.is_source = true, .serving = true, .message = "a deployment"},
 		 ROLE_ACTIVE,
 		 false},

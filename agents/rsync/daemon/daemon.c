@@ -418,7 +418,6 @@ static void daemon_on_tick(void *data)
 	follower_resume_hooks(d);
 	private_dir_restore_permissions(d->instance.config->directory);
 	unreplicated_scan_run_if_due(&d->instance.unreplicated_scan);
-	d->local_copy.pass_history.trash.on_source = d->local_source != NULL;
 	trash_enforce_limits(&d->instance.ctx);
 	conflicts_find_newest_set(d->instance.config,
 				  d->local_copy.pass_history.newest_conflict_dir);

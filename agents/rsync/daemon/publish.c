@@ -81,7 +81,7 @@ static bool source_has_other_filter(const struct daemon *d, const struct node_ta
 	return own && other && own != other;
 }
 
-static void add_filter_warning(const struct daemon *d, struct rsync_status *s)
+static void add_warning(const struct daemon *d, struct rsync_status *s)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
 
@@ -95,9 +95,11 @@ static void add_filter_warning(const struct daemon *d, struct rsync_status *s)
 		(void)snprintf(
 			s->message, sizeof(s->message),
 			"filter_file differs on the source: update it on all nodes, then run quorate-rsync renew on each");
+	else if (trash_evicted_recently(&d->local_copy.pass_history.trash))
+		(void)snprintf(s->message, sizeof(s->message), TRASH_EVICTED_MESSAGE);
 	else
 		return;
-	s->filter_file_changed = true;
+	s->has_warning = true;
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */
@@ -144,7 +146,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 	}
 	/* The text of a degraded node becomes an attribute, which a transfer's progress must not replace. */
 	select_status_text(d, status.failing && !target_has_error ? "" : target.error, &status);
-	add_filter_warning(d, &status);
+	add_warning(d, &status);
 	if (source.serving && replicated_dir_is_read_only(d->instance.config->directory)) {
 		status.failing = true;
 		(void)snprintf(

@@ -25,8 +25,6 @@
 /* The trash leaves a twentieth of the disk free, but no more than these amounts. */
 #define TRASH_KEEP_FREE_BYTES_MAX (1ULL << 30)
 #define TRASH_KEEP_FREE_INODES_MAX 100000
-/* On the source it leaves as much free as it takes, up to a quarter of the disk or this amount. */
-#define TRASH_SOURCE_KEEP_FREE_BYTES_MAX (8ULL << 30)
 /* The free space is checked twice in the time that a writer of this speed needs to use it up. */
 #define TRASH_FAST_WRITER_BYTES_PER_MS (1U << 20)
 #define TRASH_FAST_WRITER_INODES_PER_MS 50
@@ -34,11 +32,14 @@
 #define TRASH_SPACE_CHECK_MAX_MS 5000
 #define TRASH_LARGE_VERSION_BYTES (1U << 20)
 #define TRASH_VERSION_SEARCH_MAX_MS 100
+/* A trash above its size limit shrinks to this part of it, which keeps sweeps rare. */
+#define TRASH_KEPT_PERCENT 80
 #define TRASH_ENTRIES_MAX 1000000 /* entries that fit in the automatic size limit, at most */
 #define TRASH_COPY_FILE_SIZE_MAX                                                                   \
 	(16U << 20)		     /* largest file copied; copying blocks the event loop */
 #define TRASH_DISCARD_TIMEOUT_MS 200 /* how long discarding may block the event loop */
-#define TRASH_WARNING_INTERVAL_S 3600
+#define TRASH_NOTICE_INTERVAL_S 3600
+#define TRASH_REPORT_DURATION_S 900 /* long enough for an alert */
 #define TRASH_NEGLIGIBLE_WASTE_DIVISOR                                                             \
 	64 /* waste below this fraction of the trash does not count */
 #define TRASH_HOLD_MARKER "../deletions-held" /* an empty directory next to the store */
@@ -74,13 +75,14 @@ struct trash_linked_file {
 struct trash_sweep { /* until the blocking job is done, only its thread uses this */
 	const struct daemon_context *ctx; /* not for the thread */
 	int trash_fd, top_fd;
-	bool on_source;
 	struct deadline next_space_check;
 	void *linked_files; /* tsearch(3) tree of struct trash_linked_file */
 	time_t expire_before;
 	uint64_t size_limit, free_bytes_target;
 	struct trash_usage usage_before, usage;
-	uint64_t evicted_entries; /* entries discarded because the disk was short */
+	uint64_t evicted_entries; /* discarded early for lack of space, which is reported */
+	uint64_t
+		trimmed_entries; /* discarded early as waste or for trash_limit, which is only logged */
 	struct churn churn;
 	uint64_t highest_waste; /* see trash_entry_waste() */
 };
@@ -192,36 +194,25 @@ static uint64_t trash_entry_waste(int top_fd, const struct churn *churn, const s
 	return MAX(large_version ? trash_entry_bytes(e) : 0, churn ? churn_score(churn, path) : 0);
 }
 
-/* Returns the bytes to discard so that the source's applications have room for a burst of writes. */
-static uint64_t trash_bytes_unaffordable(const struct trash_usage *u,
-					 const struct trash_disk_space *d)
-{
-	const uint64_t wanted = MIN(MIN(d->total_bytes / 4, TRASH_SOURCE_KEEP_FREE_BYTES_MAX),
-				    (u->disk_bytes + d->available_bytes) / 2);
-
-	return d->available_bytes < wanted ? wanted + wanted / 8 - d->available_bytes : 0;
-}
-
 /*
- * Returns the cost to discard for the size limit, with a margin that keeps sweeps rare. The
- * automatic limit does not count the largest set, so that one mass deletion always fits. Apart from
- * that set, the trash takes at most half of the space that other files leave.
+ * Returns the cost that a sweep discards, or 0 if the trash takes at most this percentage of its size limit. The
+ * automatic limit does not count the largest set, so that one mass deletion always fits. Apart from that set, the
+ * trash takes at most half of the space that other files leave. The role does not matter.
  */
 static uint64_t trash_bytes_over_limit(const struct trash_usage *u,
 				       const struct trash_disk_space *d, uint64_t limit,
-				       bool on_source)
+				       unsigned percent)
 {
 	const uint64_t rest = u->accounted_bytes - u->largest_pass_accounted_bytes;
-	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess;
+	uint64_t allowed = ((uint64_t)MAX(d->bytes_over_reserve, 0) + rest) / 2, excess = 0;
 
 	if (!limit && d->total_bytes)
 		allowed = MIN(allowed, d->total_bytes / 10);
-	excess = rest > allowed ? rest - allowed / 5 * 4 : 0;
-	if (on_source)
-		excess = MAX(excess, trash_bytes_unaffordable(u, d));
-	return limit && u->accounted_bytes > limit ?
-		       MAX(excess, u->accounted_bytes - limit / 5 * 4) :
-		       excess;
+	if (rest > allowed / 100 * percent)
+		excess = rest - allowed / 100 * TRASH_KEPT_PERCENT;
+	if (limit && u->accounted_bytes > limit / 100 * percent)
+		excess = MAX(excess, u->accounted_bytes - limit / 100 * TRASH_KEPT_PERCENT);
+	return excess;
 }
 
 /* Returns the cost against the size limit. An entry takes no space of its own after a rename, for example. */
@@ -389,14 +380,17 @@ static bool trash_shrink(struct trash_sweep *s)
 				   .min_cost = disk.min_bytes_per_entry,
 				   .churn = &s->churn,
 				   .sweep = s};
+	bool expected;
 
 	trash_measure(s, v.min_cost);
 	disk = measure_disk(s->trash_fd, s->size_limit);
-	v.cost = (int64_t)trash_bytes_over_limit(&s->usage, &disk, s->size_limit, s->on_source);
+	v.cost = (int64_t)trash_bytes_over_limit(&s->usage, &disk, s->size_limit, 100);
 	if (v.cost && s->highest_waste > s->usage.accounted_bytes / TRASH_NEGLIGIBLE_WASTE_DIVISOR)
 		trash_discard_oldest(&v, s->highest_waste / 2, NULL);
+	expected = v.discarded || (s->size_limit && s->usage.accounted_bytes > s->size_limit);
 	if (v.cost && !v.discarded)
 		trash_discard_oldest(&v, 0, NULL);
+	*(expected ? &s->trimmed_entries : &s->evicted_entries) += v.discarded;
 	return v.discarded;
 }
 
@@ -422,15 +416,19 @@ static void trash_sweep_free(void *data)
 	free(s);
 }
 
+bool trash_evicted_recently(const struct trash *t)
+{
+	return llabs(time(NULL) - t->evicted_at) < TRASH_REPORT_DURATION_S;
+}
+
 static void trash_warn_if_evicted(const struct daemon_context *ctx, uint64_t count)
 {
 	struct trash *t = &ctx->pass_history->trash;
 
-	if (!count || llabs(time(NULL) - t->warned_at) < TRASH_WARNING_INTERVAL_S)
-		return;
-	t->warned_at = time(NULL);
-	log_line(ctx->log, LOG_WARNING,
-		 "the disk is nearly full: discarding the oldest files in the trash");
+	if (count && !trash_evicted_recently(t))
+		log_line(ctx->log, LOG_WARNING, TRASH_EVICTED_MESSAGE);
+	if (count)
+		t->evicted_at = time(NULL);
 }
 
 static bool trash_exceeds_limits(const struct daemon_context *ctx,
@@ -440,7 +438,7 @@ static bool trash_exceeds_limits(const struct daemon_context *ctx,
 
 	return disk_is_short(disk, t->free_bytes_target) ||
 	       trash_bytes_over_limit(&t->usage, disk, (uint64_t)ctx->config->trash_limit << 20,
-				      t->on_source);
+				      100);
 }
 
 static void trash_on_space_timer(void *data)
@@ -482,6 +480,12 @@ static void trash_sweep_done(void *data)
 	t->usage.shared_bytes = s->usage.shared_bytes;
 	t->usage.largest_pass_accounted_bytes = s->usage.largest_pass_accounted_bytes;
 	trash_warn_if_evicted(s->ctx, s->evicted_entries);
+	if (s->trimmed_entries &&
+	    llabs(t->measured_at - t->noticed_at) >= TRASH_NOTICE_INTERVAL_S) {
+		t->noticed_at = t->measured_at;
+		log_line(s->ctx->log, LOG_NOTICE,
+			 "the trash has reached its size limit: discarding files before trash_age");
+	}
 	/* Entries that cannot be removed must not keep a thread busy. */
 	if (!stuck)
 		trash_schedule_space_check(s->ctx, &disk);
@@ -512,7 +516,6 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	s->ctx = ctx;
 	s->top_fd = -1;
 	(void)trusted_path_open(ctx->config->directory, &s->top_fd, NULL);
-	s->on_source = t->on_source;
 	s->next_space_check = deadline_in(0);
 	s->trash_fd = TAKE_FD(store);
 	s->expire_before = now - age;
@@ -589,8 +592,9 @@ bool trash_can_keep(const struct daemon_context *ctx, int fd, uint64_t cost,
 
 	trash_usage_add_set(&usage, cost);
 	disk.bytes_over_reserve += (int64_t)(present - MIN(present, earlier->accounted_bytes));
+	/* Older files may start a sweep, which then keeps no more than this. */
 	return ctx->config->trash_age && !disk_is_short(&disk, 0) &&
-	       !trash_bytes_over_limit(&usage, &disk, limit, false);
+	       !trash_bytes_over_limit(&usage, &disk, limit, TRASH_KEPT_PERCENT);
 }
 
 void trash_count_entry(const struct daemon_context *ctx, int fd, const struct fs_entry *e)

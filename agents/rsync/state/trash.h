@@ -6,7 +6,7 @@
  * It is .quorate/trash/v1 or, with mode=snapshot, DIRECTORY.snapshots/.trash/v1, and has the layout
  * of the conflict store (rsync/state/conflicts.h). There is no index: the directories are the only
  * state. Files leave it when they are older than trash_age, when the disk is short of blocks or inodes, and when
- * the trash exceeds its size limit, which is lower on the source.
+ * the trash exceeds its size limit. The limits are the same in both roles, and an early removal is logged.
  *
  * There is one order: waste before other files, and the oldest first within each. Waste is an old version of a large
  * file, or churn (rsync/state/churn.h). A short disk leaves no time to measure the latter.
@@ -27,6 +27,9 @@ struct fs_entry;
 struct fault;
 struct rsync_config;
 
+#define TRASH_EVICTED_MESSAGE                                                                      \
+	"files were discarded from the trash before trash_age: free disk space, or adjust trash_limit"
+
 struct trash_usage {
 	uint64_t disk_bytes;	  /* disk space */
 	uint64_t shared_bytes;	  /* further space, of files that also have a name elsewhere */
@@ -36,15 +39,17 @@ struct trash_usage {
 
 /* The state of expiry. Zero is the initial value. */
 struct trash {
-	struct trash_usage usage;      /* the last measurement, plus the files added since */
-	time_t measured_at, warned_at; /* 0: never */
-	uint64_t free_bytes_target;    /* free bytes that a transfer waits for */
-	bool on_source;		       /* set by the owner */
+	struct trash_usage usage; /* the last measurement, plus the files added since */
+	time_t measured_at, evicted_at, noticed_at; /* 0: never */
+	uint64_t free_bytes_target;		    /* free bytes that a transfer waits for */
 	struct blocking_job *sweep_job;
 	struct loop_timer space_timer; /* expires before a fast writer could fill the disk */
 };
 
 void trash_release(struct trash *trash); /* call it before the loop is freed */
+
+/* Returns whether the status must report TRASH_EVICTED_MESSAGE. */
+bool trash_evicted_recently(const struct trash *trash);
 
 /* Opens the trash. Returns 0, or -errno with the fault (may be NULL) set. */
 int trash_open(const struct rsync_config *config, bool create, int *ret_store, struct fault *fault);
