@@ -208,6 +208,20 @@ s (the default), min, h, d. Range: 700ms to 10min.</longdesc>
       <shortdesc lang="en">how long a link fault is tolerated</shortdesc>
       <content type="string" default="700ms"/>
     </parameter>
+    <parameter name="readiness_daemon" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">In a cluster, start the daemon quorate-readyd on every node. It compares the
+nodes' networks, moves the address after a fault, and clears failures. Without
+it, only the monitor detects a fault, and no neighbor is probed.</longdesc>
+      <shortdesc lang="en">have quorate-readyd watch this resource</shortdesc>
+      <content type="boolean" default="true"/>
+    </parameter>
+    <parameter name="clear_failures" unique="0" required="0" reloadable="1">
+      <longdesc lang="en">Have quorate-readyd clear a failure when its cause has ended, or when the
+resource runs nowhere. Otherwise a failure remains until a cleanup or the
+failure-timeout, including the one by which a node gives way.</longdesc>
+      <shortdesc lang="en">clear failures automatically</shortdesc>
+      <content type="boolean" default="true"/>
+    </parameter>
     <parameter name="proto" unique="0" required="0" reloadable="0">
       <longdesc lang="en">When deriving the interface or prefix length from the routes, consider only
 routes of this protocol: kernel, boot, static, dhcp, ra or a number.</longdesc>

@@ -70,6 +70,10 @@ static void remember_faults(const struct situation *s, struct history *h)
 		h->has_retried_hard_error = false;
 	}
 	h->parameters_hash = s->parameters_hash;
+	/* The administrator may be moving the resource to this node. */
+	if (h->constraints_hash != s->constraints_hash && s->is_ready)
+		h->fault_count = 0;
+	h->constraints_hash = s->constraints_hash;
 }
 
 static void remember_failures(const struct situation *s, struct history *h)
@@ -93,15 +97,14 @@ static void remember_failures(const struct situation *s, struct history *h)
 
 /* Giving way ----------------------------------------------------------------------------------- */
 
-/* A service that reaches some clients is better than one that may not start, or that stops another. */
+/* A service that reaches some clients is better than one that may not start. */
 static bool is_eligible(const struct situation *s, const struct other_node *other)
 {
 	const bool serves_some_clients = s->level == READINESS_IMPAIRED && !s->has_doubted_path;
 
 	if (other->comparison == OTHER_NOT_BETTER || other->placement == PLACEMENT_IMPOSSIBLE)
 		return false;
-	return !serves_some_clients ||
-	       (!other->is_excluded && other->placement != PLACEMENT_STOPS_OTHERS);
+	return !serves_some_clients || !other->is_excluded;
 }
 
 /* Returns how long this node must have been worse. The probes of a silent path have already taken their time. */
@@ -208,7 +211,7 @@ static void decide_restart(const struct situation *s, struct decision *d)
 
 static bool cause_is_known(const struct situation *s, const struct history *h)
 {
-	return s->failures.is_banned ||
+	return s->failures.has_given_way ||
 	       (h->problem_seen_ms && h->problem_seen_ms >= h->failed_ms - CAUSE_PRECEDES_MAX_MS);
 }
 
@@ -221,7 +224,7 @@ static bool retry_is_due(const struct situation *s, struct decision *d)
 {
 	const struct history *h = &d->history;
 
-	if (!s->failures.has_failed)
+	if (s->failures.has_given_way)
 		return has_passed(s, d, h->stranded_since_ms, LAST_RESORT_DELAY_MS);
 	if (s->failures.is_hard_error && h->has_retried_hard_error &&
 	    !has_passed(s, d, h->failed_ms, HARD_ERROR_RETRY_DELAY_MS))
@@ -234,17 +237,33 @@ static bool retry_is_due(const struct situation *s, struct decision *d)
 	return has_passed(s, d, MAX(h->stranded_since_ms, h->other_failed_ms), YIELD_MS);
 }
 
+static void decide_readmission(const struct situation *s, struct decision *d)
+{
+	struct history *h = &d->history;
+	const enum cleanup_effect effect = s->is_stranded ? CLEANUP_IS_SAFE : s->cleanup_effect;
+
+	d->needs_cleanup_effect = !s->is_stranded;
+	if (effect == CLEANUP_UNKNOWN)
+		return;
+	if (effect == CLEANUP_DISTURBS && !s->is_idle) {
+		/* That failure excludes no node, so it is left to the administrator once the recovery has settled. */
+		if (has_passed(s, d, MAX(h->ready_since_ms, h->failed_ms), OUTAGE_ENDS_AFTER_MS))
+			h->problem_seen_ms = 0;
+		return;
+	}
+	if (has_passed(s, d, h->ready_since_ms,
+		       hold_ms(effect == CLEANUP_DISTURBS ? h->fault_count : 0))) {
+		d->step = STEP_READMIT;
+		h->problem_seen_ms = 0;
+	}
+}
+
 static void decide_recovery(const struct situation *s, struct decision *d)
 {
 	struct history *h = &d->history;
-	const bool is_held_back = s->failures.is_excluded && !s->any_is_stranded;
 
 	if (s->is_ready && cause_is_known(s, h)) {
-		if (has_passed(s, d, h->ready_since_ms,
-			       hold_ms(is_held_back ? h->fault_count : 0))) {
-			d->step = STEP_READMIT;
-			h->problem_seen_ms = 0;
-		}
+		decide_readmission(s, d);
 		return;
 	}
 	d->checks_for_futility = s->is_stranded;
@@ -259,7 +278,7 @@ static void decide_recovery(const struct situation *s, struct decision *d)
 		return;
 	d->step = STEP_RETRY;
 	h->has_retried_hard_error = s->failures.is_hard_error;
-	h->failed_handover_count += s->failures.is_banned;
+	h->failed_handover_count += s->failures.has_given_way;
 	h->last_resort_ms = s->now_ms;
 }
 
@@ -278,8 +297,9 @@ static void decide_recovery_of_others(const struct situation *s, struct decision
 struct decision readiness_decide(const struct situation *s, const struct history *history)
 {
 	struct decision d = {.wait_ms = NO_NEXT_DECISION, .history = *history};
-	const bool may_give_way = s->is_managed && s->is_serving && s->speaks_for_group &&
-				  !s->failures.is_banned;
+	const bool may_act = s->is_managed && !s->is_leaving;
+	const bool may_give_way = may_act && s->is_serving && s->speaks_for_group &&
+				  !s->failures.is_excluded;
 
 	remember_faults(s, &d.history);
 	remember_failures(s, &d.history);
@@ -290,13 +310,13 @@ struct decision readiness_decide(const struct situation *s, const struct history
 	if (may_give_way)
 		decide_handover(s, &d);
 	d.history.lost_since_ms =
-		since(s->has_lost_address && s->is_serving && !s->failures.is_banned,
+		since(may_act && s->has_lost_address && s->is_serving && !s->failures.is_excluded,
 		      history->lost_since_ms, s->now_ms);
-	if (s->is_managed && !d.step)
+	if (!d.step)
 		decide_restart(s, &d);
-	if (s->is_managed && !d.step)
+	if (may_act && !d.step)
 		decide_recovery_of_others(s, &d);
-	if (s->is_managed && !d.step && (s->failures.is_banned || s->failures.has_failed))
+	if (may_act && !d.step && s->failures.has_failed)
 		decide_recovery(s, &d);
 	return d;
 }

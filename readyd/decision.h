@@ -2,9 +2,10 @@
 /*
  * Decides when this node gives way to another one, and when its failures are cleared. It performs no I/O.
  *
- * 1. A node gives way only to one that is better by fresh evidence, and on which Pacemaker would place the resource.
- * 2. After the end of a fault, a node is held back for a time that doubles with each recurrence, unless a resource runs
- *    nowhere.
+ * 1. A node gives way only to one that is better by fresh evidence, and on which Pacemaker would run the resource with all
+ *    its dependents.
+ * 2. After the end of a fault, a failure remains only while its cleanup would interrupt a service and restore none. Where the
+ *    resource is stopped, that lasts for a time that doubles with each recurrence.
  * 3. A failure of unknown cause is cleared only while the resource runs nowhere, so that a working service is never moved
  *    to a node that may be broken.
  *
@@ -23,15 +24,21 @@
 enum placement {
 	PLACEMENT_UNKNOWN,
 	PLACEMENT_IMPOSSIBLE,
-	PLACEMENT_STOPS_OTHERS, /* a resource that serves now would then serve nowhere */
 	PLACEMENT_POSSIBLE,
+};
+
+/* What Pacemaker's scheduler would do after a cleanup of the resource on one node. */
+enum cleanup_effect {
+	CLEANUP_UNKNOWN,
+	CLEANUP_DISTURBS, /* it would stop, move or demote a resource, and provide no missing service */
+	CLEANUP_IS_SAFE,
 };
 
 struct other_node {
 	enum comparison comparison;
 	enum placement placement;
 	bool is_ready;
-	bool is_excluded;	   /* by a ban or its fail count */
+	bool is_excluded;	   /* by its failures */
 	bool has_failed;	   /* and its on-fail setting allows a cleanup */
 	bool owes_answer;	   /* to this node's last question */
 	long long silent_since_ms; /* 0 while its daemon reports */
@@ -42,9 +49,9 @@ struct other_node {
 
 /* A resource's failures on this node. */
 struct failure_facts {
-	bool is_banned; /* by giving way */
 	bool is_excluded;
-	bool has_failed; /* as in struct other_node */
+	bool has_failed;    /* as in struct other_node */
+	bool has_given_way; /* that is the failure */
 	bool is_hard_error;
 	/* These increase with each failure; 0 without any. The second is the highest of the other nodes. */
 	long long order, other_order;
@@ -52,7 +59,7 @@ struct failure_facts {
 
 struct situation {
 	long long now_ms;
-	bool is_managed;
+	bool is_managed; /* and Corosync delivers messages */
 	bool is_serving;
 	/* These describe the resource's whole group on this node. */
 	enum readiness_level level; /* according to the agents */
@@ -65,11 +72,13 @@ struct situation {
 	long long checked_ms;  /* when both the agent and Pacemaker were last asked */
 	bool can_start;	       /* it is not unable, and a retry is not futile */
 	struct failure_facts failures;
-	bool is_stranded;		/* it serves nowhere, and Pacemaker will not change that */
-	bool any_is_stranded;		/* the same for any watched resource that has failures */
+	bool is_stranded; /* it serves nowhere, and Pacemaker will not change that */
+	bool is_idle;	  /* it is stopped here, and Pacemaker will not start it here */
+	bool is_leaving;  /* this node has reported a failure, and refuses the restart */
+	enum cleanup_effect cleanup_effect;
 	bool is_missing_clone_instance; /* other instances run */
 	long long turn_ms; /* after which a node retries although another keeps failing */
-	unsigned long long parameters_hash;
+	unsigned long long parameters_hash, constraints_hash;
 	const struct other_node *others;
 	size_t other_count;
 	bool speaks_for_group; /* only one member decides whether the group gives way */
@@ -86,7 +95,7 @@ struct history {
 	unsigned int fault_count, failed_handover_count;
 	bool has_retried_hard_error;
 	struct failure_facts failures;
-	unsigned long long parameters_hash;
+	unsigned long long parameters_hash, constraints_hash;
 };
 
 enum step {
@@ -94,7 +103,7 @@ enum step {
 	STEP_ASK,	  /* all nodes check again */
 	STEP_GIVE_WAY,	  /* to the node `other`, whose failures are cleared first */
 	STEP_RESTART,	  /* report the lost address as a failure */
-	STEP_READMIT,	  /* clear this node's ban and failures, because the fault has ended */
+	STEP_READMIT,	  /* clear this node's failures, because the fault has ended */
 	STEP_RETRY,	  /* the same, because no other node provides the service */
 	STEP_RETRY_OTHER, /* clear the failures of the node `other`, which has no daemon */
 };
@@ -102,10 +111,11 @@ enum step {
 struct decision {
 	enum step step;
 	size_t other;
-	bool needs_placement;	  /* the scheduler must be asked where the resource could go */
-	bool needs_check;	  /* both must confirm the lost address */
-	bool checks_for_futility; /* a retry is pending */
-	long long wait_ms;	  /* until the result can change although the situation does not */
+	bool needs_placement;	   /* the scheduler must be asked where the resource could go */
+	bool needs_cleanup_effect; /* and what a cleanup would do */
+	bool needs_check;	   /* both must confirm the lost address */
+	bool checks_for_futility;  /* a retry is pending */
+	long long wait_ms;	   /* until the result can change although the situation does not */
 	struct history history;
 };
 

@@ -9,13 +9,15 @@
 
 #define GROUP_NAME "readiness"
 #define HEARTBEAT_INTERVAL_MS 1000
-#define SILENT_AFTER_HEARTBEATS 4 /* of this daemon, so that its own stall does not count */
+#define SILENT_AFTER_HEARTBEATS 4	/* of this daemon, so that its own stall does not count */
+#define DEPARTURE_KNOWN_AFTER_MS 120000 /* to Pacemaker; four times the default of sync_timeout */
 
 struct other_daemon {
 	struct peer peer;
 	struct node_report report;
 	unsigned int missed_heartbeats;
 	long long silent_since_ms;
+	bool node_has_left;
 };
 
 struct exchange {
@@ -53,7 +55,7 @@ static void on_heartbeat_due(void *data)
 	loop_timer_set(&exchange->heartbeat_timer, HEARTBEAT_INTERVAL_MS);
 	send_due_message(exchange);
 	/* While Corosync forms a new ring, no message is delivered, and no daemon is at fault. */
-	if (peers_cpg_state(exchange->peers) != PEERS_JOINED)
+	if (exchange_is_stalled(exchange))
 		return;
 	if (exchange->heartbeat && !exchange->message_is_due)
 		(void)peers_send(exchange->peers, exchange->heartbeat, strlen(exchange->heartbeat));
@@ -88,6 +90,7 @@ static void on_message(struct peer from, const void *bytes, size_t length, void 
 	other->peer = from;
 	other->missed_heartbeats = 0;
 	other->silent_since_ms = 0;
+	other->node_has_left = false;
 	if (was_silent)
 		exchange->ops->on_members_changed(exchange->data);
 	if (report.is_heartbeat)
@@ -106,28 +109,34 @@ static void on_members_changed(const struct peers_change *changes, size_t count,
 		for (size_t i = 0; i < exchange->other_count; i++) {
 			struct other_daemon *other = &exchange->others[i];
 
-			if (change->reason != PEER_REASON_JOIN && !other->silent_since_ms &&
-			    other->peer.nodeid == change->peer.nodeid &&
-			    other->peer.pid == change->peer.pid)
-				other->silent_since_ms = clock_ms(CLOCK_MONOTONIC);
+			if (change->reason == PEER_REASON_JOIN ||
+			    other->peer.nodeid != change->peer.nodeid ||
+			    other->peer.pid != change->peer.pid)
+				continue;
+			other->silent_since_ms = clock_ms(CLOCK_MONOTONIC);
+			other->node_has_left = change->reason == PEER_REASON_NODEDOWN;
 		}
 	exchange->message_is_due = true;
 	send_due_message(exchange);
 	exchange->ops->on_members_changed(exchange->data);
 }
 
-static void on_state_changed(enum peers_cpg_state state, void *data)
+static void on_delivery_changed(void *data)
 {
-	if (state == PEERS_JOINED)
-		send_due_message(data);
+	struct exchange *exchange = data;
+
+	for (size_t i = 0; i < exchange->other_count; i++)
+		exchange->others[i].missed_heartbeats = 0;
+	if (!exchange_is_stalled(exchange))
+		send_due_message(exchange);
+	exchange->ops->on_members_changed(exchange->data);
 }
 
 int exchange_open(struct loop *loop, const struct exchange_ops *ops, void *data,
 		  struct exchange **ret_exchange, struct fault *fault)
 {
 	static const struct peers_ops peers_ops = {.on_message = on_message,
-						   .on_members_changed = on_members_changed,
-						   .on_state_changed = on_state_changed};
+						   .on_members_changed = on_members_changed};
 	AUTO_FREE struct exchange *exchange = xcalloc(1, sizeof(*exchange));
 	int r;
 
@@ -136,6 +145,7 @@ int exchange_open(struct loop *loop, const struct exchange_ops *ops, void *data,
 	r = peers_open(loop, GROUP_NAME, &peers_ops, exchange, &exchange->peers, fault);
 	if (r)
 		return r;
+	peers_set_quorum_listener(exchange->peers, on_delivery_changed, exchange);
 	loop_timer_init(&exchange->heartbeat_timer, loop, on_heartbeat_due, exchange);
 	loop_timer_set(&exchange->heartbeat_timer, HEARTBEAT_INTERVAL_MS);
 	*ret_exchange = TAKE_PTR(exchange);
@@ -171,6 +181,22 @@ void exchange_send(struct exchange *exchange, const struct node_report *report)
 		exchange->heartbeat = node_report_format(&heartbeat);
 	exchange->message_is_due = true;
 	send_due_message(exchange);
+}
+
+bool exchange_is_stalled(const struct exchange *exchange)
+{
+	long long confirmed_ms;
+
+	return exchange && (peers_cpg_state(exchange->peers) != PEERS_JOINED ||
+			    !peers_ping_is_on_time(exchange->peers, &confirmed_ms));
+}
+
+bool exchange_node_has_left(const struct exchange *exchange, const char *node)
+{
+	const struct other_daemon *other = exchange ? find_daemon(exchange, node) : NULL;
+
+	return other && other->node_has_left &&
+	       clock_ms(CLOCK_MONOTONIC) - other->silent_since_ms < DEPARTURE_KNOWN_AFTER_MS;
 }
 
 const struct node_report *exchange_report_of(const struct exchange *exchange, const char *node,

@@ -14,7 +14,7 @@ struct exchange_ops {
 	/* `previous` is the node's earlier report, which may be empty. */
 	void (*on_report)(const struct node_report *report, const struct node_report *previous,
 			  void *data);
-	void (*on_members_changed)(void *data); /* also when a daemon falls silent or recovers */
+	void (*on_members_changed)(void *data); /* also when a silence or a stall starts or ends */
 };
 
 /* Returns 0, or -errno with the fault set. */
@@ -22,12 +22,21 @@ int exchange_open(struct loop *loop, const struct exchange_ops *ops, void *data,
 		  struct exchange **ret_exchange, struct fault *fault);
 void exchange_close(struct exchange **exchange);
 
+/*
+ * Returns whether Corosync is failing to deliver this daemon's own messages. Neither another node's report nor its silence
+ * proves anything then. The exchange may be NULL in the functions that take a constant one.
+ */
+bool exchange_is_stalled(const struct exchange *exchange);
+
+/* Returns whether the node has recently left the membership. With a quorum device, Pacemaker learns that much later. */
+bool exchange_node_has_left(const struct exchange *exchange, const char *node);
+
 /* Sends this node's report, unless it is unchanged. */
 void exchange_send(struct exchange *exchange, const struct node_report *report);
 
 /*
  * Returns a node's last report, which is kept after it has left, or NULL. Stores since when its daemon has been
- * silent (CLOCK_MONOTONIC), or 0 if the report is current. The exchange may be NULL.
+ * silent (CLOCK_MONOTONIC), or 0 if the report is current.
  */
 const struct node_report *exchange_report_of(const struct exchange *exchange, const char *node,
 					     long long *ret_silent_since_ms);

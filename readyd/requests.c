@@ -53,6 +53,20 @@ static void answer_monitor(struct control_request *request, const struct watched
 	control_send_answer(request, 0, answer.data);
 }
 
+/* Unless a failed start is fatal, Pacemaker would repeat it on this node, which only a hard error prevents. */
+static void answer_restart(struct control_request *request, const struct watched_resource *resource)
+{
+	AUTO_BUF struct buf answer = BUF_INIT;
+
+	if (resource->departure_ms)
+		buf_addf(&answer, "%s%s",
+			 resource->watch->survey.start_failure_is_fatal ?
+				 READINESS_ANSWER_FAILURE :
+				 READINESS_ANSWER_HARD_FAILURE,
+			 resource->departure_reason);
+	control_send_answer(request, 0, answer.data);
+}
+
 /* Returns whether the request has been answered. */
 static bool answer_start(const struct pending_request *pending, struct watched_resource *resource,
 			 bool is_overdue)
@@ -155,6 +169,9 @@ static bool try_to_answer(struct watch *watch, const struct pending_request *pen
 		if (answer_start(pending, resource, left_ms <= 0))
 			return true;
 		answer = NULL;
+	} else if (has_verb(pending, READINESS_REQUEST_RESTART)) {
+		answer_restart(pending->request, resource);
+		return true;
 	} else if (has_verb(pending, READINESS_REQUEST_RELEASED)) {
 		answer = mac_was_released(resource, pending->argument, left_ms <= 0);
 	} else if (has_verb(pending, READINESS_REQUEST_HANDOVER)) {
@@ -182,9 +199,13 @@ static void start_work(struct watch *watch, const struct pending_request *pendin
 	if (!resource || has_verb(pending, READINESS_REQUEST_PROBED) ||
 	    has_verb(pending, READINESS_REQUEST_ADMIT))
 		surveyor_notice_event(watch->surveyor, 0);
-	if (!resource || !resource->facts->agent || has_verb(pending, READINESS_REQUEST_HANDOVER))
+	if (!resource || !resource->facts->agent || has_verb(pending, READINESS_REQUEST_HANDOVER) ||
+	    has_verb(pending, READINESS_REQUEST_RESTART))
 		return;
-	if (!strcmp(pending->argument, READINESS_ARGUMENT_FAILED))
+	/* A probe follows each cleanup. */
+	if (has_verb(pending, READINESS_REQUEST_PROBED))
+		resource->departure_ms = 0;
+	if (!strcmp(pending->argument, READINESS_ARGUMENT_FAILED) && !resource->departure_ms)
 		resource->action_failed_ms = pending->received_ms;
 	if (has_verb(pending, READINESS_REQUEST_RELEASED))
 		evidence_ask(resource);

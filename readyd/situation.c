@@ -30,12 +30,12 @@ static void describe_group(const struct watched_resource *resource, struct situa
 				    member->check.findings.grace_ms - PATH_SILENT_AFTER_MS);
 		for (size_t i = 0; i < member->report.path_count; i++)
 			situation->has_doubted_path |= member->report.paths[i].is_in_doubt;
-		is_leaving |= local_facts(member)->failures.is_banned;
+		is_leaving |= member->departure_ms != 0;
 		if (!speaker && is_suspect_and_serving(member))
 			speaker = member;
 	}
 	situation->speaks_for_group = speaker == resource && !is_leaving &&
-				      resource->facts->handover != HANDOVER_NEVER;
+				      resource->facts->may_give_way;
 }
 
 /* A node counts as silent also if its daemon does not know a member yet. */
@@ -95,10 +95,9 @@ static struct other_node describe_other_node(const struct watched_resource *reso
 	const struct watch *watch = resource->watch;
 	const struct instance_facts *facts = &resource->facts->instances[node];
 	struct other_node other = {.placement = facts->placement,
-				   .has_failed = facts->failures.has_failed ||
-						 facts->failures.is_banned};
+				   .has_failed = facts->failures.has_failed};
 
-	if (node == watch->survey.local || !watch->survey.nodes[node].is_online)
+	if (!watch_is_other_member(watch, node))
 		return (struct other_node){.comparison = OTHER_NOT_BETTER};
 	(void)exchange_report_of(watch->exchange, watch->survey.nodes[node].name,
 				 &other.silent_since_ms);
@@ -116,22 +115,24 @@ struct situation situation_of(const struct watched_resource *resource, struct ot
 	const struct survey_resource *facts = resource->facts;
 	struct situation situation = {
 		.now_ms = clock_ms(CLOCK_MONOTONIC),
-		.is_managed = facts->is_managed,
+		.is_managed = facts->is_managed && !exchange_is_stalled(resource->watch->exchange),
 		.is_serving = facts->agent && findings->is_serving &&
 			      !local_facts(resource)->is_stopped,
 		.can_start = findings->readiness.level != READINESS_UNABLE &&
 			     !findings->retry_is_futile,
 		.had_problem = resource->had_problem,
-		.has_lost_address = findings->has_lost_address &&
-				    facts->handover != HANDOVER_BY_MONITOR,
+		.has_lost_address = findings->has_lost_address && facts->may_report_failure,
 		.checked_ms = MIN(resource->check.findings_ms, resource->watch->survey_ms),
 		.failures = local_facts(resource)->failures,
 		.is_stranded = facts->is_stranded,
 		.is_missing_clone_instance = facts->is_clone &&
-					     !local_facts(resource)->will_serve &&
-					     local_facts(resource)->is_stopped,
+					     instance_is_idle(local_facts(resource)),
+		.is_idle = instance_is_idle(local_facts(resource)),
+		.is_leaving = resource->departure_ms,
+		.cleanup_effect = local_facts(resource)->cleanup_effect,
 		.turn_ms = facts->turn_ms,
 		.parameters_hash = facts->environment.hash,
+		.constraints_hash = survey->constraints_hash,
 		.others = others,
 		.other_count = survey->node_count};
 
@@ -140,8 +141,6 @@ struct situation situation_of(const struct watched_resource *resource, struct ot
 		describe_group(resource, &situation);
 	else
 		situation.is_ready = true;
-	for (size_t i = 0; i < survey->resource_count; i++)
-		situation.any_is_stranded |= survey->resources[i].is_stranded;
 	for (size_t i = 0; i < survey->node_count; i++)
 		others[i] = describe_other_node(
 			resource, i, situation.speaks_for_group || resource->is_starting);

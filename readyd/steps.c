@@ -17,52 +17,31 @@
 #include "readyd/requests.h"
 #include "readyd/situation.h"
 
-/* A private attribute with the time at which a fault has ended. An impaired node of release 0.2.0 waits for it. */
-#define RECOVERED_ATTRIBUTE_SUFFIX "-recovered-v1"
 #define RETRY_LOG_TAG "quorate-retry"
 #define CONFIRMATION_DELAY_MS 100
 #define HANDOVER_QUIET_MS 1500 /* without an action on any node */
 #define HANDOVER_MAX_MS 20000
 #define ATTRIBUTE_VERIFY_DELAY_MS 2000
-#define MARKER_LINGER_MS 5000 /* covers the start that follows a cleanup */
-#define REVIVAL_DELAY_MS 10000
-#define REVIVAL_DELAY_FACTOR 4
-#define REVIVAL_DELAY_MAX_MS 600000
+#define MARKER_LINGER_MS 5000	 /* covers the start that follows a cleanup */
+#define FAILURE_RECORDED_MS 5000 /* after which a report that the CIB does not show is lost */
 
 struct attribute_name {
-	char text[REPORT_NAME_MAX + 32];
+	char text[ATTRIBUTE_NAME_MAX];
 };
 
 static struct attribute_name attribute_name(const struct watched_resource *resource,
-					    const char *prefix, const char *suffix)
+					    const char *suffix)
 {
 	struct attribute_name name;
 
-	(void)STR_CONCAT(name.text, prefix, resource->facts->id, suffix);
+	(void)STR_CONCAT(name.text, resource->facts->id, suffix);
 	return name;
-}
-
-static struct attribute_name ban_name(const struct watched_resource *resource)
-{
-	return attribute_name(resource, BAN_PREFIX, BAN_SUFFIX);
-}
-
-static struct attribute_name unready_name(const struct watched_resource *resource)
-{
-	return attribute_name(resource, "", UNREADY_ATTRIBUTE_SUFFIX);
-}
-
-static void set_attribute(const struct watched_resource *resource, struct attribute_name name,
-			  const char *value)
-{
-	command_queue_add(&resource->watch->commands, resource->facts->id,
-			  pacemaker_cmd_set_attribute(name.text, value));
 }
 
 static void set_private_attribute(const struct watched_resource *resource, const char *suffix,
 				  const char *value)
 {
-	const struct attribute_name name = attribute_name(resource, "", suffix);
+	const struct attribute_name name = attribute_name(resource, suffix);
 
 	command_queue_add(&resource->watch->commands, resource->facts->id,
 			  pacemaker_cmd_set_private_attribute(name.text, value, NULL));
@@ -72,11 +51,11 @@ static void set_private_attribute(const struct watched_resource *resource, const
 static void publish_cleared_failure(const struct watched_resource *resource,
 				    const struct failure_facts *failures, const char *node)
 {
+	const long long failed_at = failures->order / TRANSITIONS_PER_SECOND_MAX;
 	AUTO_BUF struct buf value = BUF_INIT;
 
-	buf_addf(&value, "%lld %s %s",
-		 failures->has_failed ? failures->order / TRANSITIONS_PER_SECOND_MAX :
-					clock_sec(CLOCK_REALTIME),
+	/* The ban of release 0.4.0 has no time. */
+	buf_addf(&value, "%lld %s %s", failed_at > 1 ? failed_at : clock_sec(CLOCK_REALTIME),
 		 resource->facts->id, node);
 	command_queue_add(&resource->watch->commands, CLEARED_FAILURE_ATTRIBUTE,
 			  pacemaker_cmd_set_private_attribute(CLEARED_FAILURE_ATTRIBUTE,
@@ -90,37 +69,51 @@ static void clear_failures(struct watched_resource *resource, size_t node, bool 
 	const struct survey_resource *facts = resource->facts;
 	const struct failure_facts *failures = &facts->instances[node].failures;
 	const char *name = resource->watch->survey.nodes[node].name;
-	const char *target = on_all_nodes ? NULL : name;
-	const struct attribute_name ban = ban_name(resource);
 
-	if (failures->has_failed)
-		command_queue_add(&resource->watch->commands, queue,
-				  pacemaker_cmd_clear_failures(facts->id, facts->is_clone, target));
-	else if (failures->is_banned)
-		command_queue_add(&resource->watch->commands, queue,
-				  pacemaker_cmd_delete_attribute_of(ban.text, target));
-	if (failures->has_failed || failures->is_banned)
-		publish_cleared_failure(resource, failures, name);
+	if (!failures->has_failed)
+		return;
+	command_queue_add(&resource->watch->commands, queue,
+			  pacemaker_cmd_clear_failures(facts->id, facts->is_clone,
+						       on_all_nodes ? NULL : name));
+	publish_cleared_failure(resource, failures, name);
 }
 
+static void set_marker(struct watched_resource *resource, bool exists)
+{
+	char path[RUN_FILE_PATH_MAX];
+
+	resource->has_marker = exists;
+	if (!call_run_file_path(resource->facts->agent, resource->facts->id, FAILURE_MARKER_SUFFIX,
+				path))
+		return;
+	if (exists)
+		(void)file_replace(path, FAILURE_MARKER_CONTENT, strlen(FAILURE_MARKER_CONTENT));
+	else
+		(void)unlink(path);
+}
+
+/* Pacemaker answers the failure with a restart. The marker makes that start ask the daemon, which refuses it. */
 static void give_way(struct watched_resource *resource, size_t successor)
 {
 	struct watch *watch = resource->watch;
-	const char *node = watch->survey.nodes[successor].name;
+	const char *id = resource->facts->id;
 
-	if (!resource->fails_monitor)
-		log_line(&watch->log, LOG_WARNING, "%s: giving way to %s: %s", resource->facts->id,
-			 node,
+	(void)STR_CONCAT(resource->departure_reason, GIVING_WAY_PHRASE,
+			 watch->survey.nodes[successor].name, ": ",
 			 resource->readiness.level ? resource->readiness.reason :
 						     "a neighbor answers there, but not here");
-	resource->fails_monitor = resource->facts->handover == HANDOVER_BY_MONITOR;
+	if (!resource->fails_monitor)
+		log_line(&watch->log, LOG_WARNING, "%s: %s", id, resource->departure_reason);
+	resource->fails_monitor = !resource->facts->may_report_failure;
 	if (resource->fails_monitor)
 		return;
 	WATCH_EACH_MEMBER(member, resource)
-		clear_failures(member, successor, false, resource->facts->id);
-	set_attribute(resource, ban_name(resource), "INFINITY");
+		clear_failures(member, successor, false, id);
+	set_marker(resource, true);
+	command_queue_add(&watch->commands, id, pacemaker_cmd_fail_resource(id, watch->node));
 	resource->needs_placement = false;
-	watch->changed_ms = resource->gave_way_ms = clock_ms(CLOCK_MONOTONIC);
+	watch->changed_ms = resource->gave_way_ms = resource->departure_ms =
+		clock_ms(CLOCK_MONOTONIC);
 }
 
 static void restart(struct watched_resource *resource)
@@ -252,7 +245,9 @@ static bool needs_answers(const struct watched_resource *resource)
 
 static void update_suspicion(struct watched_resource *resource)
 {
-	if (!needs_answers(resource))
+	/* After a stall, the two nodes' checks for an earlier question could be far apart. */
+	if (!needs_answers(resource) || (exchange_is_stalled(resource->watch->exchange) &&
+					 !requests_await_other_nodes(resource)))
 		resource->report.question = 0;
 	if (is_suspect_and_serving(resource)) {
 		resource->suspect_since_ms = resource->suspect_since_ms ?:
@@ -261,6 +256,17 @@ static void update_suspicion(struct watched_resource *resource)
 	}
 	resource->suspect_since_ms = 0;
 	resource->fails_monitor = false;
+}
+
+static void update_departure(struct watched_resource *resource)
+{
+	const struct instance_facts *facts = local_facts(resource);
+	const bool is_overdue = resource->watch->survey_ms >=
+				resource->departure_ms + FAILURE_RECORDED_MS;
+
+	if (survey_is_current(resource) &&
+	    (instance_is_idle(facts) || (facts->is_serving && is_overdue)))
+		resource->departure_ms = 0;
 }
 
 void steps_decide(struct watched_resource *resource)
@@ -272,6 +278,7 @@ void steps_decide(struct watched_resource *resource)
 
 	pass_role_to_check(resource);
 	update_suspicion(resource);
+	update_departure(resource);
 	if (!group_can_be_decided(resource))
 		return;
 	situation = situation_of(resource, others);
@@ -279,31 +286,19 @@ void steps_decide(struct watched_resource *resource)
 	resource->history = decision.history;
 	resource->had_problem = false;
 	resource->fails_monitor &= decision.step == STEP_GIVE_WAY;
-	if (decision.needs_placement && !resource->needs_placement)
+	if ((decision.needs_placement && !resource->needs_placement) ||
+	    (decision.needs_cleanup_effect && !resource->needs_cleanup_effect))
 		surveyor_notice_event(watch->surveyor, 0);
 	resource->needs_placement = decision.needs_placement;
+	resource->needs_cleanup_effect = decision.needs_cleanup_effect;
 	select_check(resource, &decision);
 	take_step(resource, &decision);
 	watch_schedule_update(watch, decision.wait_ms);
 }
 
-static void set_marker(struct watched_resource *resource, bool exists)
-{
-	char path[RUN_FILE_PATH_MAX];
-
-	resource->has_marker = exists;
-	if (!call_run_file_path(resource->facts->agent, resource->facts->id, FAILURE_MARKER_SUFFIX,
-				path))
-		return;
-	if (exists)
-		(void)file_replace(path, FAILURE_MARKER_CONTENT, strlen(FAILURE_MARKER_CONTENT));
-	else
-		(void)unlink(path);
-}
-
 static void update_marker(struct watched_resource *resource)
 {
-	const bool has_failed = local_facts(resource)->has_fail_count;
+	const bool has_failed = local_facts(resource)->has_fail_count || resource->departure_ms;
 	const long long left_ms =
 		resource->changed_ms + MARKER_LINGER_MS - clock_ms(CLOCK_MONOTONIC);
 
@@ -340,6 +335,7 @@ static void share_witnesses(struct watched_resource *resource)
 void steps_publish(struct watched_resource *resource)
 {
 	const struct readiness ready = {.level = READINESS_READY};
+	const struct attribute_name name = attribute_name(resource, UNREADY_ATTRIBUTE_SUFFIX);
 	const struct log *log = &resource->watch->log;
 	const long long quiet_ms = MIN(resource->watch->changed_ms + HANDOVER_QUIET_MS,
 				       resource->gave_way_ms + HANDOVER_MAX_MS) -
@@ -350,7 +346,7 @@ void steps_publish(struct watched_resource *resource)
 		return;
 	update_marker(resource);
 	share_witnesses(resource);
-	/* Each attribute would abort the transition that moves the resource, and the ban already keeps it away. */
+	/* Each attribute would abort the transition that moves the resource, and the failure already keeps it away. */
 	if (resource->gave_way_ms && quiet_ms > 0) {
 		watch_schedule_update(resource->watch, quiet_ms);
 		return;
@@ -372,86 +368,7 @@ void steps_publish(struct watched_resource *resource)
 		log_line(log, LOG_NOTICE, "%s: this node is ready to take over",
 			 resource->facts->id);
 	(void)STR_CONCAT(resource->published, wanted);
-	set_attribute(resource, unready_name(resource), wanted);
+	command_queue_add(&resource->watch->commands, resource->facts->id,
+			  pacemaker_cmd_set_attribute(name.text, wanted));
 	resource->published_ms = clock_ms(CLOCK_MONOTONIC);
-}
-
-void steps_withdraw(struct watched_resource *resource)
-{
-	if (!resource->facts->agent)
-		return;
-	set_marker(resource, false);
-	if (*resource->published || local_facts(resource)->unready)
-		set_attribute(resource, unready_name(resource), NULL);
-	if (local_facts(resource)->failures.is_banned || !survey_is_current(resource))
-		set_attribute(resource, ban_name(resource), NULL);
-}
-
-static struct revival *revival_of(struct watch *watch, const char *node)
-{
-	struct revival *revival;
-
-	for (size_t i = 0; i < watch->revival_count; i++)
-		if (!strcmp(watch->revivals[i].node, node))
-			return &watch->revivals[i];
-	revival = exit_if_alloc_failed(ARRAY_APPEND(watch->revivals, watch->revival_count));
-	(void)STR_CONCAT(revival->node, node);
-	return revival;
-}
-
-/* A node of an earlier release never gets a daemon, so the attempts become rare. A local problem needs one now. */
-static long long revival_due_ms(const struct watch *watch, const struct revival *revival)
-{
-	long long delay_ms = REVIVAL_DELAY_MS;
-
-	for (unsigned int i = 0; i < revival->attempt_count && delay_ms < REVIVAL_DELAY_MAX_MS; i++)
-		delay_ms = MIN(delay_ms * REVIVAL_DELAY_FACTOR, REVIVAL_DELAY_MAX_MS);
-	WATCH_EACH_RESOURCE(resource, watch)
-		if (revival->attempted_ms < resource->suspect_since_ms)
-			return 0;
-	return MAX(revival->silent_since_ms, revival->attempted_ms) + delay_ms;
-}
-
-static void revive_daemon(struct watch *watch, size_t node, struct revival *revival)
-{
-	const long long now_ms = clock_ms(CLOCK_MONOTONIC), due_ms = revival_due_ms(watch, revival);
-	char xpath[PACEMAKER_XPATH_MAX];
-
-	if (due_ms > now_ms) {
-		watch_schedule_update(watch, due_ms - now_ms);
-		return;
-	}
-	WATCH_EACH_RESOURCE(resource, watch) {
-		const struct survey_resource *facts = resource->facts;
-
-		if (!facts->agent || !facts->is_managed || !facts->instances[node].is_stopped)
-			continue;
-		log_line(&watch->log, LOG_NOTICE,
-			 "%s: probing %s again, because its readiness daemon does not report",
-			 facts->id, revival->node);
-		command_queue_add(&watch->commands, revival->node,
-				  pacemaker_cmd_forget_history(facts->id, revival->node, xpath));
-		revival->attempted_ms = now_ms;
-		revival->attempt_count++;
-		return;
-	}
-}
-
-void steps_revive_daemons(struct watch *watch)
-{
-	for (size_t i = 0; watch->exchange && i < watch->survey.node_count; i++) {
-		const struct survey_node *node = &watch->survey.nodes[i];
-		struct revival *revival = revival_of(watch, node->name);
-		long long silent_since_ms;
-
-		(void)exchange_report_of(watch->exchange, node->name, &silent_since_ms);
-		if (i == watch->survey.local || !silent_since_ms || !node->is_online ||
-		    node->is_remote || node->is_in_maintenance) {
-			revival->silent_since_ms = revival->attempted_ms = 0;
-			revival->attempt_count = 0;
-			continue;
-		}
-		revival->silent_since_ms = revival->silent_since_ms ?: clock_ms(CLOCK_MONOTONIC);
-		revive_daemon(watch, i, revival);
-	}
 }

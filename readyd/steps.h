@@ -9,9 +9,3 @@ void steps_decide(struct watched_resource *resource);
 
 /* Makes RESOURCE-unready and the failure marker (ocf/call.h) match the facts. */
 void steps_publish(struct watched_resource *resource);
-
-/* Deletes everything that this node has published about a resource that is no longer watched. */
-void steps_withdraw(struct watched_resource *resource);
-
-/* Has Pacemaker probe a resource on each node whose daemon is silent. Nothing else may run there to restart it. */
-void steps_revive_daemons(struct watch *watch);

@@ -9,12 +9,11 @@
 #include "base/text.h"
 #include "cib/cib_load.h"
 #include "cib/program.h"
-#include "cib/scenario.h"
-#include "cib/takeover.h"
 #include "cluster/node_attribute.h"
 #include "cluster/pacemaker.h"
 #include "command/memory.h"
 #include "ocf/exit.h"
+#include "readyd/forecast.h"
 
 #define RETRY_ALERT_NAME "retry-resource"
 #define RETRY_ALERT_TURN_MS 10000 /* the default of the alert's attribute `interval` */
@@ -24,7 +23,7 @@
 
 static bool has_own_check(const struct cib *cib, const struct cib_primitive *primitive)
 {
-	return agent_checks_readiness(primitive) &&
+	return cib_daemon_watches(cib, primitive) &&
 	       !xml_find_self_or_ancestor(primitive->element, "bundle") &&
 	       !cib_parse_bool(cib_own_meta_attr(cib, primitive->clone, "globally-unique"), false);
 }
@@ -59,12 +58,30 @@ static long migration_threshold(const struct cib *cib, const struct cib_primitiv
 	return cib_parse_score(cib_meta_attr(cib, primitive, "migration-threshold") ?: "INFINITY");
 }
 
-static enum handover_method handover_method_of(const struct cib *cib,
-					       const struct cib_primitive *primitive)
+static bool failure_restarts(const struct cib *cib, const struct cib_primitive *primitive,
+			     const char *operation)
 {
-	if (!word_is_in(on_fail_of(cib, primitive, "monitor"), "restart demote"))
-		return HANDOVER_BY_MONITOR;
-	return migration_threshold(cib, primitive) ? HANDOVER_BY_BAN : HANDOVER_NEVER;
+	return word_is_in(on_fail_of(cib, primitive, operation), "restart demote");
+}
+
+/* Pacemaker moves a failed resource when it reaches its threshold, which usually takes a refused start. */
+static bool may_give_way(const struct cib *cib, const struct cib_primitive *primitive)
+{
+	const long threshold = migration_threshold(cib, primitive);
+
+	if (threshold == 1 || !failure_restarts(cib, primitive, "monitor"))
+		return true;
+	return threshold && !word_is_in(on_fail_of(cib, primitive, "start"), "block stop ignore");
+}
+
+static unsigned long long hash_constraints(const struct cib *cib)
+{
+	const xmlNode *constraints = cib_section(cib, "constraints");
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	if (constraints)
+		xml_print(constraints, NULL, NULL, &text);
+	return hash_text(buf_text_or_exit(&text));
 }
 
 /* The status ----------------------------------------------------------------------------------- */
@@ -109,16 +126,17 @@ static bool failure_is_manual(const struct cib *cib, const struct cib_primitive 
 }
 
 static void read_fail_counts(const struct cib *cib, const struct cib_primitive *primitive,
-			     const xmlNode *state, struct instance_facts *facts)
+			     const char *node, bool is_manual, struct instance_facts *facts)
 {
+	const xmlNode *state = xml_find_child(cib->status, "node_state", "uname", node);
 	const long threshold = migration_threshold(cib, primitive);
 	struct failure_facts *failures = &facts->failures;
 	long long failed_at = 0;
-	bool is_manual = false;
 	long total = 0;
 
 	XML_EACH_IN_TREE(pair, xml_child(state, "transient_attributes")) {
-		const char *operation = operation_of_attribute(pair, BAN_PREFIX, primitive->id);
+		const char *operation =
+			operation_of_attribute(pair, FAIL_COUNT_PREFIX, primitive->id);
 		const char *value = xml_attr_or_empty(pair, "value");
 
 		if (operation_of_attribute(pair, "last-failure-", primitive->id))
@@ -126,13 +144,13 @@ static void read_fail_counts(const struct cib *cib, const struct cib_primitive *
 		if (!operation || cib_parse_score(value) <= 0)
 			continue;
 		total += cib_parse_score(value);
-		failures->is_banned |= !strcmp(operation, BAN_SUFFIX);
-		failures->has_failed |= strcmp(operation, BAN_SUFFIX) != 0;
-		is_manual |= strcmp(operation, BAN_SUFFIX) != 0 &&
+		is_manual |= strcmp(operation, LEGACY_BAN_OPERATION) != 0 &&
 			     failure_is_manual(cib, primitive, operation);
 	}
 	facts->has_fail_count = total;
-	failures->has_failed &= !is_manual;
+	failures->has_failed = total && !is_manual;
+	failures->has_given_way = failures->has_failed &&
+				  cib_node_has_given_way(cib, node, primitive->id);
 	failures->is_excluded = threshold && total >= threshold;
 	failures->order = failures->has_failed ? MAX(failed_at, 1) * TRANSITIONS_PER_SECOND_MAX : 0;
 }
@@ -162,6 +180,8 @@ static void read_history(const xmlNode *history, bool promotable, struct instanc
 		if (!strstr(id, "_last_failure_") || !facts->failures.has_failed)
 			continue;
 		facts->failures.is_hard_error = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
+		facts->failures.is_excluded |= facts->failures.is_hard_error &&
+					       facts->failures.has_given_way;
 		facts->failures.order += (long long)(strtoul(transition ?: "", NULL, 10) %
 						     TRANSITIONS_PER_SECOND_MAX);
 	}
@@ -170,6 +190,9 @@ static void read_history(const xmlNode *history, bool promotable, struct instanc
 static void read_instances(const struct cib *cib, const struct cib_primitive *primitive,
 			   const struct survey *survey, struct survey_resource *resource)
 {
+	const bool is_manual = has_own_check(cib, primitive) ?
+				       !cib_daemon_clears_failures(cib, primitive) :
+				       !find_retry_alert(cib, primitive->id);
 	struct failure_facts *local;
 
 	resource->instances = xcalloc(survey->node_count, sizeof(*resource->instances));
@@ -183,8 +206,7 @@ static void read_instances(const struct cib *cib, const struct cib_primitive *pr
 		if (!survey->nodes[i].is_online)
 			continue;
 		facts->unready = unready ? xstrdup(unready) : NULL;
-		read_fail_counts(cib, primitive,
-				 xml_find_child(cib->status, "node_state", "uname", node), facts);
+		read_fail_counts(cib, primitive, node, is_manual, facts);
 		read_history(cib_resource_history(cib, primitive->id, node), primitive->promotable,
 			     facts);
 		if (i != survey->local)
@@ -204,7 +226,10 @@ static struct survey_resource *add_resource(const struct cib *cib,
 			      !survey->nodes[survey->local].is_in_maintenance,
 		.is_clone = primitive->clone,
 		.has_idle_monitor = cib_idle_monitor_interval_ms(cib, primitive),
-		.handover = handover_method_of(cib, primitive),
+		.may_give_way = may_give_way(cib, primitive),
+		/* Pacemaker records a reported failure as the operation asyncmon, to which the monitor's on-fail does not apply. */
+		.may_report_failure = failure_restarts(cib, primitive, "monitor") &&
+				      failure_restarts(cib, primitive, "asyncmon"),
 		.turn_ms = OWN_AGENT_TURN_MS};
 
 	read_instances(cib, primitive, survey, &resource);
@@ -235,6 +260,10 @@ static int add_resources(const struct cib *cib, const struct survey_request *req
 			resource->turn_ms = turn_ms >= 0 ? turn_ms : RETRY_ALERT_TURN_MS;
 			/* nginx's agent returns "not installed" for any error in its configuration. */
 			resource->instances[survey->local].failures.is_hard_error = false;
+		} else if (agent_checks_readiness(primitive) &&
+			   !cib_daemon_watches(cib, primitive)) {
+			/* The entry distinguishes it from a deleted resource. */
+			(void)add_resource(cib, primitive, survey);
 		}
 	}
 	return 0;
@@ -262,131 +291,16 @@ static void read_shared_witnesses(const struct deadline *deadline, struct survey
 	}
 }
 
-/* The scheduler -------------------------------------------------------------------------------- */
-
-static bool has_any_fail_count(const struct survey *survey, const struct survey_resource *resource)
-{
-	for (size_t i = 0; i < survey->node_count; i++)
-		if (resource->instances[i].has_fail_count)
-			return true;
-	return false;
-}
-
-static bool has_local_fail_count(const struct survey *survey)
-{
-	for (size_t i = 0; i < survey->resource_count; i++)
-		if (survey->resources[i].instances[survey->local].has_fail_count)
-			return true;
-	return false;
-}
-
-static bool is_meant_to_serve(const struct cib *cib, const struct cib_primitive *primitive)
-{
-	return !word_is_in_nocase(cib_meta_attr(cib, primitive, "target-role") ?: "Started",
-				  primitive->promotable ? "Stopped Unpromoted Slave" : "Stopped");
-}
-
-/* The scheduler tells a resource that is moving from one that will stay stopped. */
-static int find_stranded_resources(const struct cib *cib, const struct deadline *deadline,
-				   struct fault *fault, struct survey *survey)
-{
-	AUTO_SCHEDULE struct scheduler_result schedule = SCHEDULE_INIT;
-
-	for (size_t i = 0; i < survey->resource_count; i++) {
-		struct survey_resource *resource = &survey->resources[i];
-		const struct cib_primitive *primitive = cib_find_primitive(cib, resource->id);
-
-		if (!has_any_fail_count(survey, resource))
-			continue;
-		if (!schedule.simulate_output) {
-			AUTO_SCENARIO struct scenario scenario = scenario_make(cib);
-			const int r = scenario_simulate(&scenario, deadline, fault, &schedule);
-
-			if (r)
-				return r;
-		}
-		resource->is_stranded = is_meant_to_serve(cib, primitive);
-		for (size_t k = 0; k < survey->node_count; k++) {
-			resource->instances[k].will_serve =
-				schedule_serves_after(&schedule, resource->id,
-						      survey->nodes[k].name, primitive->promotable);
-			resource->is_stranded &= !resource->instances[k].will_serve;
-		}
-	}
-	return 0;
-}
-
-/* A node that gives way first clears the failures of the whole group on its successor. */
-static void forget_failures_elsewhere(const struct cib *cib, const struct survey *survey,
-				      const char *group)
-{
-	struct scenario in_place = {.original = cib, .document = cib->document};
-
-	for (size_t i = 0; i < survey->resource_count; i++)
-		for (size_t k = 0; k < survey->node_count; k++) {
-			const struct survey_resource *member = &survey->resources[i];
-			const struct failure_facts *failures = &member->instances[k].failures;
-
-			if (k != survey->local && !strcmp(member->group, group) &&
-			    (failures->is_banned || failures->has_failed))
-				scenario_clear_failures(&in_place, member->id,
-							survey->nodes[k].name);
-		}
-}
-
-static void store_placements(const struct survey *survey, const struct takeover *takeover)
-{
-	const struct survey_resource *resource = survey_find(survey, takeover->primitive->id);
-
-	for (size_t i = 0; i < survey->node_count; i++) {
-		const struct takeover_node *node =
-			takeover_find_node(takeover, survey->nodes[i].name);
-
-		resource->instances[i].placement = !node || node->verdict != TAKEOVER_POSSIBLE ?
-							   PLACEMENT_IMPOSSIBLE :
-						   node->stops_others ? PLACEMENT_STOPS_OTHERS :
-									PLACEMENT_POSSIBLE;
-	}
-}
-
-/* All resources that leave are simulated together, since they usually share a link. */
-static int find_placements(const struct cib *cib, const struct survey_request *request,
-			   const struct deadline *deadline, struct fault *fault,
-			   const struct survey *survey)
-{
-	const struct takeover_plan plan = {.cib = cib,
-					   .heeds_readiness = true,
-					   .simulations_max = SIZE_MAX,
-					   .deadline = deadline};
-	AUTO_FREE struct takeover *takeovers = xcalloc(request->leaving_count, sizeof(*takeovers));
-	size_t count = 0;
-	int r;
-
-	for (size_t i = 0; i < request->leaving_count; i++) {
-		const struct survey_resource *resource = survey_find(survey, request->leaving[i]);
-
-		if (!resource)
-			continue;
-		forget_failures_elsewhere(cib, survey, resource->group);
-		takeovers[count++] = takeover_make(cib, cib_find_primitive(cib, resource->id),
-						   request->local_node);
-	}
-	r = takeover_decide(&plan, takeovers, count, fault);
-	for (size_t i = 0; i < count; i++) {
-		if (!r)
-			store_placements(survey, &takeovers[i]);
-		takeover_release(&takeovers[i]);
-	}
-	return r;
-}
-
 int survey_take(const struct cib *cib, const struct survey_request *request,
 		const struct deadline *deadline, struct fault *fault, struct survey *ret_survey)
 {
 	int r;
 
 	*ret_survey = (struct survey){
-		.fencing_is_enabled = cib_parse_bool(cib_fencing_option(cib, "enabled"), true)};
+		.fencing_is_enabled = cib_parse_bool(cib_fencing_option(cib, "enabled"), true),
+		.start_failure_is_fatal =
+			cib_parse_bool(cib_option(cib, "start-failure-is-fatal"), true),
+		.constraints_hash = hash_constraints(cib)};
 	add_nodes(cib, request->local_node, ret_survey);
 	if (ret_survey->local == SIZE_MAX)
 		return fault_set(fault, FAULT_GENERIC, -ENOENT, "the CIB has no status of node %s",
@@ -399,9 +313,7 @@ int survey_take(const struct cib *cib, const struct survey_request *request,
 		    READINESS_ISOLATED)
 			read_shared_witnesses(deadline, resource);
 	}
-	if (!r && (request->covers_other_nodes || has_local_fail_count(ret_survey)))
-		r = find_stranded_resources(cib, deadline, fault, ret_survey);
-	return r ? r : find_placements(cib, request, deadline, fault, ret_survey);
+	return r ? r : forecast_add_to_survey(cib, request, deadline, fault, ret_survey);
 }
 
 void survey_release(struct survey *survey)

@@ -87,6 +87,9 @@ static void free_job(void *data)
 	for (size_t i = 0; i < job->request.leaving_count; i++)
 		free(job->request.leaving[i]);
 	free((void *)job->request.leaving);
+	for (size_t i = 0; i < job->request.recovered_count; i++)
+		free(job->request.recovered[i]);
+	free((void *)job->request.recovered);
 	free(job->request.local_node);
 	survey_release(&job->survey);
 	free(job);

@@ -9,20 +9,26 @@
 #include "base/line.h"
 #include "command/memory.h"
 #include "readyd/evidence.h"
+#include "readyd/leftovers.h"
 #include "readyd/requests.h"
+#include "readyd/revival.h"
 #include "readyd/steps.h"
 
 #define NETWORK_SETTLE_MS 20	     /* one change usually causes several events */
 #define NETWORK_CHECK_SPACING_MS 200 /* limits the checks during a stream of events */
 #define STALL_MIN_MS 2000
 #define PEER_CHANGE_DELAY_MS 500
+#define HOLD_POLL_INTERVAL_MS 1000   /* no event announces that a stock resource needs this node */
 #define URGENT_POLL_INTERVAL_MS 5000 /* while a decision waits for a change in Pacemaker */
 #define POLL_INTERVAL_MS 60000	     /* while it merely has a fail count */
 
 static long long poll_interval_ms(const struct watched_resource *resource)
 {
-	if (resource->needs_placement || resource->facts->is_stranded ||
-	    (local_facts(resource)->failures.is_banned &&
+	if (resource->needs_cleanup_effect && instance_is_idle(local_facts(resource)))
+		return HOLD_POLL_INTERVAL_MS;
+	if (resource->needs_placement || resource->needs_cleanup_effect || resource->departure_ms ||
+	    resource->facts->is_stranded ||
+	    (local_facts(resource)->failures.has_given_way &&
 	     resource->readiness.level != READINESS_UNABLE) ||
 	    (resource->readiness.level == READINESS_ISOLATED &&
 	     watch_misses_daemon(resource->watch)))
@@ -38,7 +44,7 @@ static void update(void *data)
 	evidence_collect(watch);
 	WATCH_EACH_RESOURCE(resource, watch)
 		steps_decide(resource);
-	/* The bans are queued first, because clients are waiting for them. */
+	/* The failures are queued first, because clients are waiting for them. */
 	WATCH_EACH_RESOURCE(resource, watch) {
 		const long long own_ms = poll_interval_ms(resource);
 
@@ -47,7 +53,8 @@ static void update(void *data)
 			interval_ms = interval_ms ? MIN(interval_ms, own_ms) : own_ms;
 	}
 	evidence_send(watch);
-	steps_revive_daemons(watch);
+	revival_update(watch);
+	leftovers_update(watch);
 	requests_answer(watch);
 	surveyor_keep_polling(watch->surveyor, interval_ms);
 }
@@ -87,7 +94,7 @@ static void keep_resources(struct watch *watch, const struct survey *survey)
 		const struct survey_resource *facts = survey_find(survey, resource->facts->id);
 
 		if (!facts || strcmp(facts->agent ?: "", resource->facts->agent ?: "") != 0) {
-			steps_withdraw(resource);
+			leftovers_withdraw(resource, !facts);
 			free_resource(resource);
 			continue;
 		}
@@ -121,10 +128,15 @@ static void prepare_survey(struct survey_request *request, void *data)
 	request->local_node = xstrdup(watch->node);
 	request->omits_own_agents = !watch->network;
 	request->covers_other_nodes = watch_misses_daemon(watch);
-	WATCH_EACH_RESOURCE(resource, watch)
+	WATCH_EACH_RESOURCE(resource, watch) {
+		const char *id = resource->facts->id;
+
+		request->needs_schedule |= resource->departure_ms != 0;
 		if (resource->needs_placement || resource->is_starting)
-			ARRAY_PUSH(request->leaving, request->leaving_count,
-				   xstrdup(resource->facts->id));
+			ARRAY_PUSH(request->leaving, request->leaving_count, xstrdup(id));
+		if (resource->needs_cleanup_effect)
+			ARRAY_PUSH(request->recovered, request->recovered_count, xstrdup(id));
+	}
 }
 
 static void on_command_finished(const char *id, void *data)
@@ -236,6 +248,7 @@ void watch_stop(struct watch *watch)
 		free_resource(resource);
 	free((void *)watch->resources);
 	free(watch->revivals);
+	free(watch->deleted);
 	requests_release(watch);
 	command_queue_release(&watch->commands);
 	exchange_close(&watch->exchange);
@@ -251,6 +264,6 @@ bool watch_is_needless(const struct watch *watch)
 		if (resource->facts->agent || (local_facts(resource)->failures.has_failed &&
 					       local_facts(resource)->is_stopped))
 			return false;
-	return watch->survey_ms && !watch->request_count &&
+	return watch->survey_ms && !watch->request_count && !watch->deleted_count &&
 	       !command_queue_is_busy(&watch->commands, NULL);
 }

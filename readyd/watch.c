@@ -44,6 +44,14 @@ void watch_notice_change(struct watched_resource *resource)
 	surveyor_notice_activity(resource->watch->surveyor);
 }
 
+bool watch_is_other_member(const struct watch *watch, size_t node)
+{
+	const struct survey_node *facts = &watch->survey.nodes[node];
+
+	return node != watch->survey.local && facts->is_online &&
+	       !exchange_node_has_left(watch->exchange, facts->name);
+}
+
 bool watch_misses_daemon(const struct watch *watch)
 {
 	for (size_t i = 0; i < watch->survey.node_count; i++) {
@@ -51,7 +59,7 @@ bool watch_misses_daemon(const struct watch *watch)
 
 		(void)exchange_report_of(watch->exchange, watch->survey.nodes[i].name,
 					 &silent_since_ms);
-		if (silent_since_ms && i != watch->survey.local && watch->survey.nodes[i].is_online)
+		if (silent_since_ms && watch_is_other_member(watch, i))
 			return true;
 	}
 	return false;

@@ -6,6 +6,8 @@
  *	evidence.c	this node's report, from the agents' checks and the probes; answers to other nodes' questions
  *	situation.c	the input of the decision, from all nodes' reports and Pacemaker's survey
  *	steps.c		the decision's step, and the node attributes
+ *	revival.c	the probes that restart another node's daemon
+ *	leftovers.c	the removal of a deleted resource's attributes and files
  *	requests.c	answers to the agents
  */
 #pragma once
@@ -37,21 +39,17 @@ struct watched_resource {
 	long long other_asked_ms;
 
 	struct history history;
-	bool needs_placement, fails_monitor;
-	bool is_starting;     /* and its admission is being decided */
-	long long changed_ms; /* by a command or an action; earlier surveys are outdated */
-	long long gave_way_ms;
+	bool needs_placement, needs_cleanup_effect, fails_monitor;
+	bool is_starting;      /* and its admission is being decided */
+	long long changed_ms;  /* by a command or an action; earlier surveys are outdated */
+	long long gave_way_ms; /* until the handover has ended */
+	/* From the report of a failure until Pacemaker has given up this node, a start is refused for that reason. */
+	long long departure_ms;
+	char departure_reason[FAULT_REASON_MAX];
 	long long suspect_since_ms;	    /* while it serves with a problem or a doubt */
 	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready */
 	long long published_ms;
 	bool has_marker, has_shared_witnesses;
-};
-
-/* A node whose daemon is silent is probed again, which restarts the daemon. */
-struct revival {
-	char node[REPORT_NAME_MAX];
-	long long silent_since_ms, attempted_ms;
-	unsigned int attempt_count;
 };
 
 struct watch {
@@ -72,6 +70,8 @@ struct watch {
 	long long changed_ms; /* of any resource on any node */
 	struct revival *revivals;
 	size_t revival_count;
+	struct deleted_resource *deleted;
+	size_t deleted_count;
 	struct pending_request *requests;
 	size_t request_count;
 };
@@ -93,6 +93,9 @@ const struct instance_facts *local_facts(const struct watched_resource *resource
 /* Returns another node's current report of the resource, or NULL. `node` indexes the survey's nodes. */
 const struct resource_report *current_report_of(const struct watched_resource *resource,
 						size_t node);
+
+/* Returns whether that is another node, which is online and has not just left Corosync's membership. */
+bool watch_is_other_member(const struct watch *watch, size_t node);
 
 /* Returns whether another node is online, but its daemon does not report. */
 bool watch_misses_daemon(const struct watch *watch);

@@ -10,10 +10,10 @@
 #include "base/buf.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "ocf/call.h"
 #include "ocf/readiness_report.h"
 #include "ocf/record.h"
 
-#define REACH_FILE_SUFFIX ".reach"
 #define REACH_FILE_VERSION "1"
 #define REPORT_LINE_MAX (64 + IPVS_KEY_TEXT_MAX)
 #define IMBALANCE_LINE_START "\nunbalanced "

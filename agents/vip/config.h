@@ -40,7 +40,8 @@ struct vip_config {
 	const char *network_namespace;
 	bool check_link_status;
 	bool check_neighbors;
-	long long link_tolerance; /* milliseconds */
+	long long link_tolerance;	       /* milliseconds */
+	bool readiness_daemon, clear_failures; /* see ocf/readiness_report.h */
 	const char *proto;
 	long table;  /* PARAM_UNSET: the main table */
 	long metric; /* PARAM_UNSET: any metric */

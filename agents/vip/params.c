@@ -237,6 +237,24 @@ const struct param vip_params[] = {
 			"is tolerated for at least 1.2 s, and a lost route for at least 2.5 s.",
 	},
 	{
+		CONFIG_PARAM(PARAM_BOOLEAN, readiness_daemon),
+		.default_value = "true",
+		.reloadable = true,
+		.brief = "have quorate-readyd watch this resource",
+		.help = "In a cluster, start the daemon quorate-readyd on every node. It compares the "
+			"nodes' networks, moves the address after a fault, and clears failures. "
+			"Without it, only the monitor detects a fault, and no neighbor is probed.",
+	},
+	{
+		CONFIG_PARAM(PARAM_BOOLEAN, clear_failures),
+		.default_value = "true",
+		.reloadable = true,
+		.brief = "clear failures automatically",
+		.help = "Have quorate-readyd clear a failure when its cause has ended, or when the "
+			"resource runs nowhere. Otherwise a failure remains until a cleanup or the "
+			"failure-timeout, including the one by which a node gives way.",
+	},
+	{
 		CONFIG_PARAM(PARAM_STRING, proto),
 		.brief = "routing protocol for interface selection",
 		.help = "When deriving the interface or prefix length from the routes, consider only "

@@ -23,7 +23,6 @@
 #define PREREQ_ROUTES_FORMAT_VERSION PLACEMENT_FORMAT_VERSION /* they share the run record */
 #define PREREQ_ROUTES_MAX 8 /* each costs the monitor one request */
 #define ROUTES_FILE_PATH_MAX 520
-#define NEXT_START_ROUTES_FILE_SUFFIX ".lost"
 #define LEGACY_ROUTES_FILE_SUFFIX ".waived"
 
 /* Adds the routes of a file, unless it is missing or has another version. */

@@ -195,12 +195,22 @@ const char *cib_resource_node_attr(const struct cib *cib, const char *node, cons
 	return value && *value ? value : NULL;
 }
 
-bool cib_node_has_given_way(const struct cib *cib, const char *node, const char *resource)
+static bool has_fail_count(const struct cib *cib, const char *node, const char *resource,
+			   const char *operation)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 
-	buf_addf(&name, BAN_PREFIX "%s", resource);
-	return cib_parse_score(cib_resource_node_attr(cib, node, name.data, BAN_SUFFIX)) > 0;
+	buf_addf(&name, FAIL_COUNT_PREFIX "%s", resource);
+	return cib_parse_score(cib_resource_node_attr(cib, node, name.data, operation)) > 0;
+}
+
+bool cib_node_has_given_way(const struct cib *cib, const char *node, const char *resource)
+{
+	if (has_fail_count(cib, node, resource, "#start_0"))
+		XML_EACH(op, cib_resource_history(cib, resource, node), "lrm_rsc_op")
+			if (starts_with(xml_attr_or_empty(op, "exit-reason"), GIVING_WAY_PHRASE))
+				return true;
+	return has_fail_count(cib, node, resource, LEGACY_BAN_OPERATION);
 }
 
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name)
@@ -444,6 +454,18 @@ bool cib_parse_bool(const char *text, bool fallback)
 bool agent_checks_readiness(const struct cib_primitive *resource)
 {
 	return word_is_in(resource->agent, "ocf:quorate:vip ocf:quorate:floatip ocf:quorate:ipvs");
+}
+
+bool cib_daemon_watches(const struct cib *cib, const struct cib_primitive *resource)
+{
+	return agent_checks_readiness(resource) &&
+	       !readiness_is_turned_off(cib_parameter(cib, resource, READINESS_DAEMON_PARAMETER));
+}
+
+bool cib_daemon_clears_failures(const struct cib *cib, const struct cib_primitive *resource)
+{
+	return cib_daemon_watches(cib, resource) &&
+	       !readiness_is_turned_off(cib_parameter(cib, resource, CLEAR_FAILURES_PARAMETER));
 }
 
 bool resource_has_agent(const struct cib_primitive *resource, const char *agent)

@@ -114,7 +114,7 @@ const xmlNode *cib_node_attr_nvpair_if_true(const struct cib *cib, const char *n
 const char *cib_resource_node_attr(const struct cib *cib, const char *node, const char *resource,
 				   const char *suffix);
 
-/* Returns whether the readiness daemon of that node has banned the resource there. */
+/* Returns whether the readiness daemon of that node has moved the resource away, and that failure remains. */
 bool cib_node_has_given_way(const struct cib *cib, const char *node, const char *resource);
 
 #define CIB_EACH_PRIMITIVE(primitive, cib)                                                         \
@@ -178,6 +178,10 @@ const struct cib_primitive *cib_any_fence_device(const struct cib *cib);
 
 /* Returns whether its agent has a readiness check, which quorate-readyd runs. */
 bool agent_checks_readiness(const struct cib_primitive *resource);
+
+/* Return whether quorate-readyd watches the resource, and whether it also clears its failures. */
+bool cib_daemon_watches(const struct cib *cib, const struct cib_primitive *resource);
+bool cib_daemon_clears_failures(const struct cib *cib, const struct cib_primitive *resource);
 
 bool resource_has_agent(const struct cib_primitive *resource, const char *agent);
 

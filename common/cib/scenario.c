@@ -78,6 +78,12 @@ void scenario_set_node_attr(struct scenario *scenario, const char *node, const c
 	xml_set_attr(pair, "value", value);
 }
 
+void scenario_delete_node_attr(struct scenario *scenario, const char *node, const char *name)
+{
+	XML_EACH(set, xml_child(scenario_node_state(scenario, node), "transient_attributes"), NULL)
+		xml_remove(xml_find_child(set, "nvpair", "name", name));
+}
+
 /* The attribute is named fail-count-RESOURCE[:INSTANCE][#OPERATION_INTERVAL]. */
 static bool is_fail_count_of(const xmlNode *pair, const char *primitive)
 {

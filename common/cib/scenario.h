@@ -20,9 +20,10 @@ void scenario_release(struct scenario *scenario);
 void scenario_ban(struct scenario *scenario, const struct cib_primitive *primitive,
 		  const char *node);
 
-/* Sets a transient node attribute. */
+/* Set and delete a transient node attribute. */
 void scenario_set_node_attr(struct scenario *scenario, const char *node, const char *name,
 			    const char *value);
+void scenario_delete_node_attr(struct scenario *scenario, const char *node, const char *name);
 
 /* Imitates a cleanup, if the primitive has a fail count or a failed start on the node. */
 void scenario_clear_failures(struct scenario *scenario, const char *primitive, const char *node);

@@ -235,6 +235,35 @@ bool schedule_serves_after(const struct scheduler_result *schedule, const char *
 	return !is_affected && schedule_serves_before(schedule, resource, node, promoted);
 }
 
+bool schedule_serves_anywhere_after(const struct scheduler_result *schedule, const struct cib *cib,
+				    const struct cib_primitive *primitive)
+{
+	XML_EACH(state, cib->status, "node_state")
+		if (schedule_serves_after(schedule, primitive->id,
+					  xml_attr_or_empty(state, "uname"), primitive->promotable))
+			return true;
+	return false;
+}
+
+bool schedule_serves_more(const struct scheduler_result *schedule,
+			  const struct scheduler_result *other, const struct cib *cib)
+{
+	CIB_EACH_PRIMITIVE(primitive, cib)
+		if (schedule_serves_anywhere_after(schedule, cib, primitive) &&
+		    !schedule_serves_anywhere_after(other, cib, primitive))
+			return true;
+	return false;
+}
+
+bool schedule_interrupts_any(const struct scheduler_result *schedule)
+{
+	for (size_t i = 0; i < schedule->actions.count; i++)
+		if (!word_is_in(xml_attr_or_empty(schedule->actions.elements[i], "action"),
+				"start promote reload"))
+			return true;
+	return false;
+}
+
 const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,
 					    const char *resource)
 {

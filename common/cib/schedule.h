@@ -10,6 +10,8 @@
 #include "base/buf.h"
 #include "cib/xml.h"
 
+struct cib;
+struct cib_primitive;
 struct deadline;
 
 /* A start or promotion in the transition graph, and an action of another resource that must precede it. */
@@ -46,6 +48,16 @@ bool schedule_serves_before(const struct scheduler_result *schedule, const char 
 			    const char *node, bool promoted);
 bool schedule_serves_after(const struct scheduler_result *schedule, const char *resource,
 			   const char *node, bool promoted);
+
+bool schedule_serves_anywhere_after(const struct scheduler_result *schedule, const struct cib *cib,
+				    const struct cib_primitive *primitive);
+
+/* Returns whether a resource serves after this transition, but on no node after the other one. */
+bool schedule_serves_more(const struct scheduler_result *schedule,
+			  const struct scheduler_result *other, const struct cib *cib);
+
+/* Returns whether the transition stops, restarts, moves or demotes any resource. */
+bool schedule_interrupts_any(const struct scheduler_result *schedule);
 
 /* Returns one of the resource's blocked actions, or NULL. */
 const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,

@@ -86,10 +86,12 @@ size_t takeover_count(const struct takeover *takeover, enum takeover_verdict ver
 	return count;
 }
 
-static bool failures_end_when_needed(const struct cib *cib, const char *id, const char *node)
+static bool failures_end_when_needed(const struct cib *cib, const struct cib_primitive *primitive,
+				     const char *node)
 {
-	return cib_resource_node_attr(cib, node, id, UNREADY_ATTRIBUTE_SUFFIX) ||
-	       cib_node_has_given_way(cib, node, id);
+	return cib_daemon_clears_failures(cib, primitive) &&
+	       (cib_resource_node_attr(cib, node, primitive->id, UNREADY_ATTRIBUTE_SUFFIX) ||
+		cib_node_has_given_way(cib, node, primitive->id));
 }
 
 static void prepare_scenario(struct scenario *scenario, const struct takeover *takeover)
@@ -102,7 +104,7 @@ static void prepare_scenario(struct scenario *scenario, const struct takeover *t
 
 		if (takeover->nodes[i].verdict != TAKEOVER_UNDECIDED)
 			scenario_ban(scenario, primitive, node);
-		else if (failures_end_when_needed(scenario->original, primitive->id, node))
+		else if (failures_end_when_needed(scenario->original, primitive, node))
 			scenario_clear_failures(scenario, primitive->id, node);
 	}
 }
@@ -145,30 +147,24 @@ static bool schedule_hands_over(const struct scheduler_result *schedule,
 	return schedule_serves_after(schedule, primitive->id, node, primitive->promotable);
 }
 
-static bool schedule_ends_service(const struct scheduler_result *schedule,
-				  const struct takeover *takeover,
-				  const struct cib_primitive *primitive)
+/* Returns whether the transition moves one of the resources, but leaves behind another that would serve. */
+static bool strands_service(const struct takeover_plan *plan,
+			    const struct scheduler_result *schedule,
+			    const struct takeover *takeovers, size_t count)
 {
-	const bool promoted = primitive->promotable;
+	bool moves_any = false;
 
-	if (!schedule_serves_before(schedule, primitive->id, takeover->from, promoted) ||
-	    schedule_serves_after(schedule, primitive->id, takeover->from, promoted))
-		return false;
-	for (size_t i = 0; i < takeover->node_count; i++)
-		if (schedule_serves_after(schedule, primitive->id, takeover->nodes[i].name,
-					  promoted))
-			return false;
-	return true;
+	for (size_t i = 0; plan->baseline && i < count; i++)
+		moves_any |=
+			schedule_serves_anywhere_after(schedule, plan->cib, takeovers[i].primitive);
+	return moves_any && schedule_serves_more(plan->baseline, schedule, plan->cib);
 }
 
-/* Returns whether a resource that serves on the node being left would afterwards serve nowhere. */
-static bool schedule_stops_others(const struct scheduler_result *schedule, const struct cib *cib,
-				  const struct takeover *takeover)
+static void reject_undecided_nodes(struct takeover *takeover)
 {
-	for (size_t i = 0; i < cib->primitive_count; i++)
-		if (schedule_ends_service(schedule, takeover, &cib->primitives[i]))
-			return true;
-	return false;
+	for (size_t i = 0; i < takeover->node_count; i++)
+		if (takeover->nodes[i].verdict == TAKEOVER_UNDECIDED)
+			takeover->nodes[i].verdict = TAKEOVER_NOT_PLACED;
 }
 
 /* Accepts the node that the scheduler chose, and bans it so that the next simulation reveals another. */
@@ -184,13 +180,11 @@ static void record_placement(struct scenario *scenario, const struct scheduler_r
 		    !schedule_hands_over(schedule, takeover->primitive, node->name))
 			continue;
 		node->verdict = TAKEOVER_POSSIBLE;
-		node->stops_others = schedule_stops_others(schedule, scenario->original, takeover);
 		scenario_ban(scenario, takeover->primitive, node->name);
 		is_placed = true;
 	}
-	for (size_t i = 0; !is_placed && i < takeover->node_count; i++)
-		if (takeover->nodes[i].verdict == TAKEOVER_UNDECIDED)
-			takeover->nodes[i].verdict = TAKEOVER_NOT_PLACED;
+	if (!is_placed)
+		reject_undecided_nodes(takeover);
 }
 
 static bool any_node_is_undecided(const struct takeover *takeovers, size_t count)
@@ -211,8 +205,9 @@ static struct scenario scenario_of_plan(const struct takeover_plan *plan, const 
 	return scenario;
 }
 
-int takeover_decide(const struct takeover_plan *plan, struct takeover *takeovers, size_t count,
-		    struct fault *fault)
+/* Leaves the remaining nodes undecided if a move would strand a service. */
+static int decide_together(const struct takeover_plan *plan, struct takeover *takeovers,
+			   size_t count, struct fault *fault)
 {
 	AUTO_SCENARIO struct scenario scenario = {.document = NULL};
 
@@ -230,10 +225,27 @@ int takeover_decide(const struct takeover_plan *plan, struct takeover *takeovers
 
 		if (r)
 			return r;
+		if (strands_service(plan, &schedule, takeovers, count))
+			break;
 		for (size_t i = 0; i < count; i++)
 			record_placement(&scenario, &schedule, &takeovers[i]);
 	}
 	return 0;
+}
+
+int takeover_decide(const struct takeover_plan *plan, struct takeover *takeovers, size_t count,
+		    struct fault *fault)
+{
+	int r = decide_together(plan, takeovers, count, fault);
+
+	/* A resource whose dependents cannot follow must not keep the others from leaving. */
+	for (size_t i = 0; !r && plan->baseline && i < count; i++) {
+		if (count > 1)
+			r = decide_together(plan, &takeovers[i], 1, fault);
+		if (!r)
+			reject_undecided_nodes(&takeovers[i]);
+	}
+	return r;
 }
 
 int takeover_decide_intention(const struct takeover_plan *plan, struct takeover *takeovers,

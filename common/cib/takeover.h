@@ -10,6 +10,7 @@
 #include "cib/cib.h"
 
 struct deadline;
+struct scheduler_result;
 
 enum takeover_verdict {
 	TAKEOVER_UNDECIDED,
@@ -22,7 +23,6 @@ struct takeover_node {
 	const char *name;
 	enum takeover_verdict verdict;
 	char *obstacle; /* why it is excluded; owned */
-	bool stops_others; /* a resource that serves now, such as a member of the group, would serve nowhere */
 };
 
 struct takeover {
@@ -53,6 +53,8 @@ struct takeover_plan {
 	const struct cib *cib;
 	bool node_is_lost;    /* otherwise it refuses these resources, and keeps the others */
 	bool heeds_readiness; /* other resources cannot follow to a node that is unable to run them */
+	/* The transition without the move, or NULL. Every resource that serves after it must also serve after the move. */
+	const struct scheduler_result *baseline;
 	size_t simulations_max;
 	const struct deadline *deadline;
 };

@@ -17,6 +17,7 @@
 #include "host/spawn.h"
 #include "text/xml_reader.h"
 
+#define XPATH_MAX 1536
 #define PARAM_VARIABLE_PREFIX "OCF_RESKEY_"
 #define LOCAL_NODE_VARIABLE PARAM_VARIABLE_PREFIX "CRM_meta_on_node="
 #define CIB_ATTEMPT_TIMEOUT_MS 10000
@@ -111,7 +112,7 @@ PRINTF_LIKE(3, 4)
 static enum pacemaker_answer cib_selects(const struct deadline *deadline, struct buf *xml,
 					 const char *xpath_format, ...)
 {
-	char xpath[PACEMAKER_XPATH_MAX];
+	char xpath[XPATH_MAX];
 	const char *const argv[] = {CIBADMIN_PATH, "--query",	    "--xpath",
 				    xpath,	   "--no-children", NULL};
 	va_list arguments;
@@ -120,7 +121,7 @@ static enum pacemaker_answer cib_selects(const struct deadline *deadline, struct
 	va_start(arguments, xpath_format);
 	length = vsnprintf(xpath, sizeof(xpath), xpath_format, arguments);
 	va_end(arguments);
-	if (length < 0 || length >= PACEMAKER_XPATH_MAX)
+	if (length < 0 || length >= XPATH_MAX)
 		return PACEMAKER_UNKNOWN;
 	r = run_cib_request(argv, deadline, xml, &status);
 	if (r || (xml && buf_error(xml)))

@@ -127,17 +127,13 @@ const char *pacemaker_parse_promoted_node(char *output, const char *resource);
  */
 struct pacemaker_command pacemaker_cmd_fail_resource(const char *resource, const char *node);
 
-/* Deletes a transient attribute of any node. */
-struct pacemaker_command pacemaker_cmd_delete_attribute_of(const char *name, const char *node);
-
 /* Clears the failures of one primitive, but not those of its group. A NULL node means all nodes. */
 struct pacemaker_command pacemaker_cmd_clear_failures(const char *resource, bool is_cloned,
 						      const char *node);
 
-/* Has Pacemaker probe the resource on the node again. Unlike a refresh, this keeps the fail counts. */
-#define PACEMAKER_XPATH_MAX 1536
-struct pacemaker_command pacemaker_cmd_forget_history(const char *resource, const char *node,
-						      char xpath[PACEMAKER_XPATH_MAX]);
+/* Has Pacemaker probe one primitive on the node again. That also clears its failures there. */
+struct pacemaker_command pacemaker_cmd_refresh(const char *resource, bool is_cloned,
+					       const char *node);
 
 /* Prints XML with the parameters that the resource has on that node, after the evaluation of rules. */
 struct pacemaker_command pacemaker_cmd_get_digests(const char *resource, const char *node);

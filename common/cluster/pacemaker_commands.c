@@ -3,7 +3,6 @@
 #include "cluster/pacemaker.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -112,33 +111,30 @@ struct pacemaker_command pacemaker_cmd_fail_resource(const char *resource, const
 					  {"/bin/sh", "-c", script, "sh", resource, node}};
 }
 
-struct pacemaker_command pacemaker_cmd_delete_attribute_of(const char *name, const char *node)
-{
-	return COMMAND(ATTRD_UPDATER_PATH, "-n", name, "-D", "-N", node);
-}
-
 /*
  * --force leaves out the other members of a group. In a clone it would select the first instance, and keep the failed
  * action if Pacemaker has given this node another one.
  */
-struct pacemaker_command pacemaker_cmd_clear_failures(const char *resource, bool is_cloned,
-						      const char *node)
+static struct pacemaker_command erase_history(const char *option, const char *resource,
+					      bool is_cloned, const char *node)
 {
 	if (is_cloned)
-		return COMMAND(CRM_RESOURCE_PATH, "--cleanup", "--resource", resource,
+		return COMMAND(CRM_RESOURCE_PATH, option, "--resource", resource,
 			       node ? "--node" : NULL, node);
-	return COMMAND(CRM_RESOURCE_PATH, "--cleanup", "--resource", resource, "--force",
+	return COMMAND(CRM_RESOURCE_PATH, option, "--resource", resource, "--force",
 		       node ? "--node" : NULL, node);
 }
 
-struct pacemaker_command pacemaker_cmd_forget_history(const char *resource, const char *node,
-						      char xpath[PACEMAKER_XPATH_MAX])
+struct pacemaker_command pacemaker_cmd_clear_failures(const char *resource, bool is_cloned,
+						      const char *node)
 {
-	(void)snprintf(
-		xpath, PACEMAKER_XPATH_MAX,
-		"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']",
-		node, resource);
-	return COMMAND(CIBADMIN_PATH, "--delete", "--xpath", xpath);
+	return erase_history("--cleanup", resource, is_cloned, node);
+}
+
+struct pacemaker_command pacemaker_cmd_refresh(const char *resource, bool is_cloned,
+					       const char *node)
+{
+	return erase_history("--refresh", resource, is_cloned, node);
 }
 
 /* The digest of a recurring operation would include its timeout. */

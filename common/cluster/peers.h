@@ -101,7 +101,7 @@ void peers_get_ring_id(const struct peers *peers, uint32_t *ret_node, uint64_t *
 bool peers_ping_is_on_time(const struct peers *peers, long long *ret_confirmed_at);
 
 /*
- * Registers a listener (NULL: none) for cluster/quorum.h. It is called after the state callback
+ * Registers one listener (NULL: none), such as cluster/quorum.h. It is called after the state callback
  * whenever the state, the ring or the result of peers_ping_is_on_time() changes.
  */
 void peers_set_quorum_listener(struct peers *peers, void (*changed)(void *data), void *data);

@@ -71,6 +71,13 @@ static bool parse_boolean(int (*cmp)(const char *, const char *), const char *te
 	return false;
 }
 
+bool param_text_is_false(const char *text)
+{
+	bool value;
+
+	return parse_boolean(strcasecmp, text, &value) && !value;
+}
+
 static int parse_choice(const struct param *p, const char *text, int *ret_index,
 			struct fault *fault)
 {

@@ -46,6 +46,9 @@ const struct param *params_find(const struct agent *agent, const char *name);
 /* A param_lookup_fn that reads OCF_RESKEY_* variables; the context is unused. */
 const char *params_getenv(const char *name, const void *context);
 
+/* Returns whether the text is one of the spellings of the boolean false. */
+bool param_text_is_false(const char *text);
+
 /*
  * Builds a configuration from the valid parameters, so that a running resource can still be stopped
  * or monitored. Those that identify the resource (required or unique) must be valid;

@@ -152,6 +152,19 @@ static bool refuses_without_daemon(const struct call *call)
 	       (failure_cleanup_pending(call) && !readiness_is_published(call));
 }
 
+int readiness_admit_restart(struct call *call)
+{
+	struct readiness_advice advice;
+
+	if (!call->agent->check_readiness || !failure_cleanup_pending(call))
+		return 0;
+	advice = readiness_daemon_admit_restart(call);
+	if (!advice.must_fail)
+		return 0;
+	return fault_set(&call->fault, advice.is_hard_failure ? FAULT_ARGS : FAULT_GENERIC,
+			 -EHOSTDOWN, "%s", advice.problem);
+}
+
 int readiness_admit(struct call *call)
 {
 	struct readiness_advice advice;

@@ -26,6 +26,9 @@ struct readiness readiness_check(struct call *call, const void *config,
  */
 int readiness_print_findings(struct call *call, const char *argument);
 
+/* Refuses the start with which Pacemaker answers a failure that the daemon has reported. Returns 0, or -errno with the call's fault set. */
+int readiness_admit_restart(struct call *call);
+
 /* Decides whether this node may start serving. Returns 0, or -errno with the call's fault set. */
 int readiness_admit(struct call *call);
 

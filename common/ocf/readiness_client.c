@@ -8,10 +8,12 @@
 #include "base/buf.h"
 #include "base/file.h"
 #include "base/line.h"
+#include "base/text.h"
 #include "cluster/node_attribute.h"
 #include "cluster/pacemaker.h"
 #include "daemon/daemon_ctl.h"
 #include "ocf/call.h"
+#include "ocf/readiness_report.h"
 
 #define ANSWER_TIMEOUT_MS (READINESS_ANSWER_DELAY_MAX_MS + 1000)
 #define ADMISSION_TIMEOUT_MS (READINESS_ADMISSION_DELAY_MAX_MS + 1000)
@@ -74,7 +76,8 @@ static int query_daemon(const struct call *call, const struct request *request, 
 	int r;
 
 	/* The instances of a globally unique clone are not watched. */
-	if (!call_local_node_name() || strchr(call->instance, ':'))
+	if (!call_local_node_name() || strchr(call->instance, ':') ||
+	    readiness_is_turned_off(getenv("OCF_RESKEY_" READINESS_DAEMON_PARAMETER)))
 		return -ESRCH;
 	(void)STR_CONCAT(base, call_run_directory(), "/" READINESS_DAEMON_BASE_NAME);
 	r = daemon_ctl_init(&ctl, base);
@@ -99,8 +102,9 @@ static struct readiness_advice ask_for_advice(const struct call *call,
 
 	advice.is_leaving = !r && !strcmp(answer.data, READINESS_ANSWER_LEAVING);
 	if (problem) {
-		advice.must_fail = !strncmp(answer.data, READINESS_ANSWER_FAILURE,
-					    strlen(READINESS_ANSWER_FAILURE));
+		advice.is_hard_failure = starts_with(answer.data, READINESS_ANSWER_HARD_FAILURE);
+		advice.must_fail = advice.is_hard_failure ||
+				   starts_with(answer.data, READINESS_ANSWER_FAILURE);
 		(void)STR_CONCAT(advice.problem, problem + 1);
 	}
 	return advice;
@@ -128,6 +132,14 @@ struct readiness_advice readiness_daemon_admit(const struct call *call, bool has
 
 	if (!has_problem && !*ask_for_advice(call, &glance).problem)
 		return (struct readiness_advice){.must_fail = false};
+	return ask_for_advice(call, &request);
+}
+
+struct readiness_advice readiness_daemon_admit_restart(const struct call *call)
+{
+	const struct request request = {.verb = READINESS_REQUEST_RESTART,
+					.timeout_ms = ANSWER_TIMEOUT_MS};
+
 	return ask_for_advice(call, &request);
 }
 

@@ -26,6 +26,7 @@ struct call;
 #define READINESS_REQUEST_PROBED                                                                   \
 	"probed"			/* answered when this node's readiness has been published */
 #define READINESS_REQUEST_ADMIT "admit" /* see readiness_daemon_admit() */
+#define READINESS_REQUEST_RESTART "restart" /* see readiness_daemon_admit_restart() */
 #define READINESS_REQUEST_CHANGED "changed" /* an action has changed the resource, or has failed */
 #define READINESS_REQUEST_RELEASED "released" /* see readiness_daemon_confirms_release() */
 #define READINESS_REQUEST_HANDOVER "handover" /* see readiness_daemon_confirms_handover() */
@@ -36,9 +37,10 @@ struct call;
 /* The same for "admit". A start on a node with a problem is worth less than the scheduler's answer. */
 #define READINESS_ADMISSION_DELAY_MAX_MS 10000
 
-/* The answer to "status", "problem" and "admit" is empty, or one of these followed by the problem. */
+/* The answer to "status", "problem", "admit" and "restart" is empty, or one of these followed by the problem. */
 #define READINESS_ANSWER_WARNING "warning: "
 #define READINESS_ANSWER_FAILURE "failure: "
+#define READINESS_ANSWER_HARD_FAILURE "hard-failure: "
 /* The whole answer to a monitor while the resource is about to move. */
 #define READINESS_ANSWER_LEAVING "leaving"
 
@@ -46,6 +48,7 @@ struct readiness_advice {
 	bool is_leaving; /* a warning would only abort the transition that moves the resource */
 	bool is_watched; /* the daemon decides whether the resource moves */
 	bool must_fail;	 /* the action must fail, so that a better node gets the resource */
+	bool is_hard_failure; /* its exit code must keep Pacemaker from repeating it on this node */
 	char problem[FAULT_REASON_MAX]; /* "" if the daemon knows none */
 };
 
@@ -54,6 +57,9 @@ struct readiness_advice readiness_daemon_consult(const struct call *call, bool i
 
 /* Asks whether a start must leave the resource to a ready node. On a node without problems, this never waits. */
 struct readiness_advice readiness_daemon_admit(const struct call *call, bool has_problem);
+
+/* Asks whether the daemon has reported a failure in order to move the resource away. */
+struct readiness_advice readiness_daemon_admit_restart(const struct call *call);
 
 /* Waits until the daemon has published this node's readiness, on which location rules depend. */
 void readiness_daemon_report_probe(const struct call *call);

@@ -11,16 +11,18 @@
 #include "base/fault.h"
 
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"
-/*
- * A node gives way by setting fail-count-RESOURCE#readiness_0 to INFINITY: its ban. That needs no constraint and only
- * one transition, and it ends with a cleanup or a restart of the node.
- */
-#define BAN_PREFIX "fail-count-"
-#define BAN_SUFFIX "#readiness_0"
+/* Starts the exit reason of the start that a node refuses in order to give way. */
+#define GIVING_WAY_PHRASE "giving way to "
+#define FAIL_COUNT_PREFIX "fail-count-"
+/* Release 0.4.0 gives way by setting the fail count of this operation to INFINITY. */
+#define LEGACY_BAN_OPERATION "#readiness_0"
 /* A private attribute that floatip's probe sets: "NUMBER TEXT". Each probe uses a new number. */
 #define PROBE_REPORT_ATTRIBUTE_SUFFIX "-probed-v1"
 /* Part of every text with the code DEGRADED_CREDENTIALS, because `quorate status` of 0.3.0 looks for it. */
 #define NEEDED_FOR_FAILOVER_PHRASE "which a failover needs"
+/* Boolean parameters, which are true by default. */
+#define READINESS_DAEMON_PARAMETER "readiness_daemon"
+#define CLEAR_FAILURES_PARAMETER "clear_failures"
 #define READINESS_TEXT_MAX FAULT_REASON_MAX
 
 /* From best to worst. */
@@ -47,6 +49,9 @@ struct readiness {
 	unsigned int problem_count;    /* of that level */
 	char reason[FAULT_REASON_MAX]; /* the first of them */
 };
+
+/* Takes the value of one of the parameters above, or NULL. */
+bool readiness_is_turned_off(const char *value);
 
 /* Adds a problem. Only those of the worst level count. */
 void readiness_add_problem(struct readiness *readiness, enum readiness_level level,

@@ -405,6 +405,8 @@ static int start_locked(struct call *call)
 	int r = stop_if_started_with_old_params(call);
 
 	if (!r)
+		r = readiness_admit_restart(call);
+	if (!r)
 		r = params_check_secret_files(call->agent, call->config, &call->fault);
 	if (!r)
 		r = call_enter_namespace(call, call->config);

@@ -54,6 +54,16 @@ stops()
 	echo "$sum"
 }
 
+daemon_of()
+{
+	lab exec "$1" -- pgrep --runstates R,S,T --oldest --exact quorate-readyd
+}
+
+no_daemon_runs()
+{
+	! daemon_of n1 && ! daemon_of n2 && ! daemon_of n3
+}
+
 # default_route add|del NODE...
 default_route()
 {

@@ -28,6 +28,7 @@ static bool nth_situation(unsigned long n, struct situation *s, struct other_nod
 	static const enum readiness_level levels[] = {READINESS_READY, READINESS_IMPAIRED,
 						      READINESS_UNABLE};
 	const unsigned int path = digit(&n, 3); /* forwards, in doubt, faulty */
+	const unsigned int failure = digit(&n, 4);
 
 	*s = (struct situation){
 		.now_ms = START_MS, .turn_ms = 600000, .others = other, .other_count = 1};
@@ -38,16 +39,19 @@ static bool nth_situation(unsigned long n, struct situation *s, struct other_nod
 	s->has_doubted_path = path > 0;
 	s->is_ready = s->level == READINESS_READY && path < 2;
 	s->can_start = digit(&n, 2) && s->level != READINESS_UNABLE;
-	s->failures.is_banned = digit(&n, 2);
-	s->failures.has_failed = digit(&n, 2);
-	s->failures.is_excluded = digit(&n, 2) || s->failures.is_banned;
+	s->failures.has_failed = failure > 0;
+	s->failures.is_excluded = failure > 1;
+	s->failures.has_given_way = failure > 2;
+	s->is_leaving = digit(&n, 2);
+	s->is_idle = !s->is_serving;
+	s->cleanup_effect = digit(&n, 3);
 	s->failures.is_hard_error = digit(&n, 2);
 	s->failures.order = s->failures.has_failed ? 2 : 0;
 	s->failures.other_order = digit(&n, 2) ? 3 : 0;
-	s->any_is_stranded = s->is_stranded = digit(&n, 2);
+	s->is_stranded = digit(&n, 2);
 	*other = (struct other_node){.comparison = OTHER_NOT_BETTER};
 	other->comparison = digit(&n, 3);
-	other->placement = digit(&n, 4);
+	other->placement = digit(&n, 3);
 	other->is_ready = digit(&n, 2);
 	other->has_failed = other->is_excluded = digit(&n, 2);
 	other->silent_since_ms = digit(&n, 2) ? START_MS : 0;
@@ -80,19 +84,24 @@ static bool may_give_way(const struct situation *s)
 	const struct other_node *other = s->others;
 	const bool is_minor = s->level == READINESS_IMPAIRED && !s->has_doubted_path;
 
-	return s->is_serving && s->speaks_for_group && !s->failures.is_banned &&
-	       other->comparison == OTHER_IS_BETTER &&
-	       (other->placement == PLACEMENT_POSSIBLE ||
-		(other->placement == PLACEMENT_STOPS_OTHERS && !is_minor)) &&
+	return s->is_serving && s->speaks_for_group && !s->failures.is_excluded &&
+	       other->comparison == OTHER_IS_BETTER && other->placement == PLACEMENT_POSSIBLE &&
 	       !(other->is_excluded && is_minor);
+}
+
+/* Nothing has shown a cause, so only the failure of giving way can end. It does so within the longest wait of a run. */
+static bool may_readmit(const struct situation *s)
+{
+	return s->is_ready && s->failures.has_given_way &&
+	       (s->is_stranded || s->cleanup_effect == CLEANUP_IS_SAFE ||
+		(s->cleanup_effect == CLEANUP_DISTURBS && s->is_idle));
 }
 
 static void check_safety(const struct situation *s, enum step step)
 {
-	assert_true(s->is_managed || step == STEP_NONE);
+	assert_true((s->is_managed && !s->is_leaving) || step == STEP_NONE);
 	assert_true(step != STEP_GIVE_WAY || may_give_way(s));
-	/* Nothing has shown a cause, so only a ban can end while another node serves. */
-	assert_true(step != STEP_READMIT || (s->is_ready && s->failures.is_banned));
+	assert_true(step != STEP_READMIT || may_readmit(s));
 	assert_true(step != STEP_RETRY || (s->is_stranded && s->can_start));
 	assert_true(step != STEP_RETRY_OTHER ||
 		    (s->is_stranded && s->others->silent_since_ms && s->others->has_failed));
@@ -100,10 +109,9 @@ static void check_safety(const struct situation *s, enum step step)
 
 static void check_progress(const struct situation *s, enum step step)
 {
-	const bool is_penalized = s->failures.is_banned || s->failures.has_failed;
-
-	if (s->is_managed && (may_give_way(s) || (s->is_ready && s->failures.is_banned) ||
-			      (is_penalized && s->is_stranded && s->can_start)))
+	if (s->is_managed && !s->is_leaving &&
+	    (may_give_way(s) || may_readmit(s) ||
+	     (s->failures.has_failed && s->is_stranded && s->can_start)))
 		assert_true(step > STEP_ASK);
 }
 
@@ -234,11 +242,15 @@ static void test_a_lost_address_is_reported_when_the_network_is_back(void **stat
 	assert_true(readiness_decide(&s, &history).needs_check);
 	expect_no_step(&s, &history, 1000);
 	s.checked_ms = s.now_ms;
-	s.is_managed = false;
-	expect_no_step(&s, &history, 1000);
-	s.is_managed = true;
 	assert_int_equal(time_until(STEP_RESTART, &s, &history), 0);
-	expect_no_step(&s, &history, 2000);
+	expect_no_step(&s, &history, 4000);
+	/* What was seen during a stall of Corosync, or in maintenance mode, must be confirmed. */
+	s.is_managed = false;
+	s.checked_ms = s.now_ms;
+	expect_no_step(&s, &history, 4000);
+	s.is_managed = true;
+	s.checked_ms = s.now_ms;
+	expect_no_step(&s, &history, 4000);
 }
 
 static struct situation banned(void)
@@ -247,7 +259,10 @@ static struct situation banned(void)
 	struct situation s = serving(READINESS_UNABLE, &no_node);
 
 	s.is_serving = false;
-	s.failures = (struct failure_facts){.is_banned = true, .is_excluded = true};
+	s.is_idle = true;
+	s.cleanup_effect = CLEANUP_DISTURBS;
+	s.failures = (struct failure_facts){
+		.has_failed = true, .has_given_way = true, .is_excluded = true};
 	return s;
 }
 
@@ -260,7 +275,7 @@ static void set_ready(struct situation *s, bool is_ready)
 /* Returns the hold after one more fault, which follows a quiet time. */
 static long long hold_after_fault(struct situation *s, struct history *history, long long quiet_ms)
 {
-	s->failures = (struct failure_facts){.is_banned = false};
+	s->failures = (struct failure_facts){.has_failed = false};
 	expect_no_step(s, history, quiet_ms);
 	set_ready(s, false);
 	expect_no_step(s, history, 1000);
@@ -293,8 +308,56 @@ static void test_a_flapping_node_stays_away_unless_it_is_needed(void **state)
 		set_ready(&s, true);
 		expect_no_step(&s, &history, 6000);
 	}
-	s.is_stranded = s.any_is_stranded = true;
+	s.is_stranded = true;
 	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
+}
+
+/* Returns a node that has been ready for a second of a long hold. */
+static struct situation held_back(struct history *history)
+{
+	struct situation s = banned();
+
+	for (int i = 0; i < 4; i++)
+		(void)hold_after_fault(&s, history, 1000);
+	set_ready(&s, false);
+	expect_no_step(&s, history, 1000);
+	set_ready(&s, true);
+	expect_no_step(&s, history, 1000);
+	assert_true(readiness_decide(&s, history).needs_cleanup_effect);
+	return s;
+}
+
+static void test_the_hold_ends_when_a_cleanup_is_harmless_or_needed(void **state)
+{
+	struct history history = {.level = READINESS_READY};
+	struct situation s = held_back(&history);
+
+	s.cleanup_effect = CLEANUP_IS_SAFE;
+	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
+}
+
+static void test_the_hold_ends_when_a_constraint_changes(void **state)
+{
+	struct history history = {.level = READINESS_READY};
+	struct situation s = held_back(&history);
+
+	s.constraints_hash++;
+	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
+}
+
+static void test_a_running_resource_keeps_a_failure_whose_cleanup_would_disturb(void **state)
+{
+	struct situation s = banned();
+	struct history history = {.level = READINESS_READY};
+
+	set_ready(&s, true);
+	s.is_serving = s.had_problem = true;
+	s.is_idle = false;
+	s.failures = (struct failure_facts){.has_failed = true, .order = 1};
+	expect_no_step(&s, &history, 0);
+	s.had_problem = false;
+	expect_no_step(&s, &history, LONG_MS);
+	assert_false(readiness_decide(&s, &history).needs_cleanup_effect);
 }
 
 static void test_a_handover_that_failed_is_not_repeated_at_once(void **state)
@@ -304,7 +367,7 @@ static void test_a_handover_that_failed_is_not_repeated_at_once(void **state)
 	struct history history = {.level = READINESS_READY};
 
 	s.level = READINESS_IMPAIRED;
-	s.can_start = s.is_stranded = s.any_is_stranded = true;
+	s.can_start = s.is_stranded = true;
 	assert_int_equal(time_until(STEP_RETRY, &s, &history), 1000);
 	s = (struct situation){.now_ms = s.now_ms,
 			       .is_managed = true,
@@ -321,11 +384,12 @@ static struct situation failed(long long order, long long other_order)
 	struct situation s = banned();
 
 	set_ready(&s, true);
+	s.cleanup_effect = CLEANUP_IS_SAFE;
 	s.failures = (struct failure_facts){.has_failed = true,
 					    .is_excluded = true,
 					    .order = order,
 					    .other_order = other_order};
-	s.is_stranded = s.any_is_stranded = true;
+	s.is_stranded = true;
 	return s;
 }
 
@@ -345,9 +409,9 @@ static void test_a_node_with_an_old_failure_gets_a_turn(void **state)
 	struct situation s = failed(1, 0);
 	struct history history = {.level = READINESS_READY};
 
-	s.is_stranded = s.any_is_stranded = false;
+	s.is_stranded = false;
 	expect_no_step(&s, &history, 120000);
-	s.is_stranded = s.any_is_stranded = true;
+	s.is_stranded = true;
 	s.failures.other_order = 2;
 	assert_int_equal(time_until(STEP_RETRY, &s, &history), 1000);
 }
@@ -374,7 +438,7 @@ static void test_a_changed_parameter_does_not_excuse_a_later_failure(void **stat
 	const struct failure_facts failures = s.failures;
 	struct history history = {.level = READINESS_READY};
 
-	s.is_stranded = s.any_is_stranded = false;
+	s.is_stranded = false;
 	s.failures = (struct failure_facts){.has_failed = false};
 	for (int i = 0; i < 2; i++) {
 		s.parameters_hash++;
@@ -391,7 +455,7 @@ static void test_a_problem_between_two_decisions_explains_one_failure(void **sta
 	struct situation s = failed(1, 0);
 	struct history history = {.level = READINESS_READY};
 
-	s.is_stranded = s.any_is_stranded = false;
+	s.is_stranded = false;
 	expect_no_step(&s, &history, 60000);
 	s.had_problem = true;
 	assert_int_equal(time_until(STEP_READMIT, &s, &history), 0);
@@ -411,6 +475,10 @@ int main(void)
 		cmocka_unit_test(test_a_lost_address_is_reported_when_the_network_is_back),
 		cmocka_unit_test(test_the_hold_grows_and_is_forgotten),
 		cmocka_unit_test(test_a_flapping_node_stays_away_unless_it_is_needed),
+		cmocka_unit_test(test_the_hold_ends_when_a_cleanup_is_harmless_or_needed),
+		cmocka_unit_test(test_the_hold_ends_when_a_constraint_changes),
+		cmocka_unit_test(
+			test_a_running_resource_keeps_a_failure_whose_cleanup_would_disturb),
 		cmocka_unit_test(test_a_handover_that_failed_is_not_repeated_at_once),
 		cmocka_unit_test(test_the_node_that_failed_last_retries),
 		cmocka_unit_test(test_a_node_with_an_old_failure_gets_a_turn),
