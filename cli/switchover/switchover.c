@@ -20,6 +20,7 @@
 #include "cli/switchover/api_access.h"
 #include "cli/switchover/catch_up.h"
 #include "cli/switchover/constraint.h"
+#include "cli/switchover/hold.h"
 #include "cli/switchover/move.h"
 #include "cli/switchover/probe.h"
 #include "cli/switchover/writers.h"
@@ -49,6 +50,7 @@ struct switchover {
 	struct move move;
 	struct move_constraint constraint;
 	struct cib_snapshot initial, predicted, latest; /* initial precedes the move */
+	const struct cib_primitive *held;		/* on the destination; may be NULL */
 	struct fault fault;
 	sigset_t interrupt_signals;
 	struct deadline deadline;
@@ -381,6 +383,8 @@ static int move_resource(struct switchover *s)
 		constraint_remover_cancel(&remover);
 	if (r)
 		return r;
+	if (s->held)
+		hold_end(&s->move, s->held);
 	r = await_move_to_target(s);
 	if (!r)
 		r = await_stable_placement(s);
@@ -624,6 +628,8 @@ static int plan_and_move(struct switchover *s, const struct command_line *line)
 		s->result = SWITCHOVER_UNCHANGED;
 		return 0;
 	}
+	if (move->to)
+		s->held = hold_imitate_end(move);
 	r = pending_starts_detect(&s->initial.cib, &deadline, &s->fault, &s->initial.state);
 	if (!r)
 		r = move->to ? check_destination(s) : choose_destination(s);
