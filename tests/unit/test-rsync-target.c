@@ -829,7 +829,7 @@ static void test_few_late_files_are_no_backlog(void **state)
 	char path[16];
 
 	announce(w, "slow");
-	for (int i = 0; i < 10; i++) {
+	for (int i = 0; i < 100; i++) {
 		assert_int_equal(backlog_a_minute_later(w), 0);
 		(void)snprintf(path, sizeof(path), "%d", i);
 		announce(w, path);

@@ -251,18 +251,12 @@ static bool find_next_unannounced_deletion(struct cutover *cut)
 	return true;
 }
 
-static bool may_wait_for_more_files(const struct cutover *cut)
-{
-	return cut->options->may_defer_links_and_deletes && !cut->deletions->replaced_by_deployment;
-}
-
 /* Marks one more path that has not arrived. Returns false if none was left. */
 static bool add_next_missing_path(struct cutover *cut)
 {
 	const struct changes *sets[] = {&cut->transfer->retry_paths,
 					&cut->transfer->skipped_large_files,
 					&cut->transfer->failed_paths, cut->options->failed_paths};
-	const size_t marked = cut->pending_new_paths.count;
 	const struct changes *set;
 	const struct change *c;
 
@@ -280,9 +274,6 @@ static bool add_next_missing_path(struct cutover *cut)
 				     large_files_pass_since_ns(cut->options->large_files), false);
 	else if (c->kind != CHANGE_DELETED)
 		add_outstanding_file(cut, c->path, start_or_continue_wait(cut, c->path), true);
-	if (set == &cut->transfer->retry_paths && cut->pending_new_paths.count > marked &&
-	    may_wait_for_more_files(cut))
-		cut->expects_more_files = true;
 	return true;
 }
 
@@ -312,8 +303,9 @@ static void plan_deferrals(struct cutover *cut, const char *directory)
 	if (options->may_defer_links_and_deletes && newer)
 		add_pending_new_paths(cut, newer);
 	cut->expects_more_files =
-		may_wait_for_more_files(cut) &&
-		(cut->transfer->path_vanished || cut->pending_new_paths.count ||
+		options->may_defer_links_and_deletes && !cut->deletions->replaced_by_deployment &&
+		(cut->transfer->path_vanished || cut->transfer->retry_paths.count ||
+		 cut->pending_new_paths.count ||
 		 (newer && (newer->needs_full_sync || *options->mid_pass_changes_missed)));
 	for (size_t i = 0; large_files_next_pending(options->large_files, &i, &large);)
 		add_outstanding_file(cut, large.path, large.since_ns, large.blocked);

@@ -33,6 +33,7 @@
 #define CLOCK_SKEW_MARGIN_S 60 /* seconds; exceeds any clock difference between nodes */
 /* A copy is usable without this many paths, or without one in a hundred. */
 #define TOLERATED_PATHS 10
+#define TOLERATED_LATE_PATHS 100  /* more are bulk work, such as a release */
 #define MANUAL_SYNC_REPEATS_MAX 2 /* of a requested pass, for changes announced meanwhile */
 
 /* `retry_timer`, a new source or the administrator ends the last three states. */
@@ -175,7 +176,7 @@ static void target_update_backlog(struct sync_target *t)
 {
 	if (t->state == TARGET_NO_SOURCE ||
 	    (t->compared && !target_is_stuck(t) && !may_lack_unlisted_changes(t) &&
-	     paths_are_few(t, t->pending_paths.count + t->paths_in_pass.count)))
+	     t->pending_paths.count + t->paths_in_pass.count <= TOLERATED_LATE_PATHS))
 		t->backlog_since_s = 0;
 	else if (!t->backlog_since_s)
 		t->backlog_since_s = clock_sec(CLOCK_MONOTONIC);
