@@ -11,6 +11,7 @@
 #include "ocf/readiness_client.h"
 #include "readyd/evidence.h"
 #include "readyd/situation.h"
+#include "readyd/steps.h"
 
 #define HANDOVER_DECISION_MS                                                                       \
 	3000 /* a node that is still in doubt after that time gets its warning */
@@ -37,20 +38,25 @@ static bool is_leaving(const struct watched_resource *resource)
 }
 
 /* The monitor knows the agent's own problems better than the last check does. */
-static void answer_monitor(struct control_request *request, const struct watched_resource *resource)
+static void answer_monitor(const struct pending_request *pending, struct watched_resource *resource)
 {
+	/* A monitor that has failed keeps failing, until Pacemaker stops the resource. */
+	const bool has_failed = resource->departure_ms && !resource->awaits_stop;
+	const bool fails = (resource->fails_monitor || has_failed) &&
+			   !strcmp(pending->argument, READINESS_ARGUMENT_SERVING);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (resource->fails_monitor)
-		buf_addf(&answer, READINESS_ANSWER_FAILURE "%s",
-			 resource->readiness.level ?
-				 resource->readiness.reason :
-				 "another node reaches the network, but this one does not");
-	else if (is_leaving(resource))
+	if (fails && resource->facts->may_report_failure) {
+		steps_start_departure(resource);
+		buf_addf(&answer, READINESS_ANSWER_HARD_FAILURE "%s", resource->departure_reason);
+	} else if (fails) {
+		buf_addf(&answer, READINESS_ANSWER_FAILURE "%s", resource->departure_reason);
+	} else if (is_leaving(resource)) {
 		buf_adds(&answer, READINESS_ANSWER_LEAVING);
-	else if (resource->readiness.level == READINESS_ISOLATED)
+	} else if (resource->readiness.level == READINESS_ISOLATED) {
 		buf_addf(&answer, READINESS_ANSWER_WARNING "%s", resource->readiness.reason);
-	control_send_answer(request, 0, answer.data);
+	}
+	control_send_answer(pending->request, 0, answer.data);
 }
 
 /* Unless a failed start is fatal, Pacemaker would repeat it on this node, which only a hard error prevents. */
@@ -177,7 +183,7 @@ static bool try_to_answer(struct watch *watch, const struct pending_request *pen
 	} else if (has_verb(pending, READINESS_REQUEST_HANDOVER)) {
 		answer = was_handed_over(resource);
 	} else if (!has_verb(pending, READINESS_REQUEST_PROBED)) {
-		answer_monitor(pending->request, resource);
+		answer_monitor(pending, resource);
 		return true;
 	} else if (!is_surveyed || !resource->is_assessed ||
 		   resource->check.findings_ms < pending->received_ms ||
@@ -217,6 +223,7 @@ static void start_work(struct watch *watch, const struct pending_request *pendin
 	     resource->check.role == ROLE_IS_STOPPED)) {
 		agent_check_request(&resource->check, 0);
 		watch->change_count++;
+		resource->awaits_stop &= !strcmp(pending->argument, READINESS_ARGUMENT_FAILED);
 		resource->check.role = ROLE_IS_UNKNOWN;
 		watch_notice_change(resource);
 	}

@@ -22,7 +22,9 @@
 #define HANDOVER_QUIET_MS 1500 /* without an action on any node */
 #define HANDOVER_MAX_MS 20000
 #define ATTRIBUTE_VERIFY_DELAY_MS 2000
-#define MARKER_LINGER_MS 5000	 /* covers the start that follows a cleanup */
+#define MARKER_LINGER_MS 5000 /* covers the start that follows a cleanup */
+/* Each refused restart aborts the transition, so more would only queue up. A monitor that comes first needs no restart. */
+#define PENDING_REPORTS_MAX 4
 #define FAILURE_RECORDED_MS 5000 /* after which a report that the CIB does not show is lost */
 
 struct attribute_name {
@@ -92,7 +94,24 @@ static void set_marker(struct watched_resource *resource, bool exists)
 		(void)unlink(path);
 }
 
-/* Pacemaker answers the failure with a restart. The marker makes that start ask the daemon, which refuses it. */
+void steps_start_departure(struct watched_resource *resource)
+{
+	set_marker(resource, true);
+	resource->needs_placement = resource->fails_monitor = resource->awaits_stop = false;
+	resource->watch->changed_ms = resource->gave_way_ms = resource->departure_ms =
+		clock_ms(CLOCK_MONOTONIC);
+}
+
+static size_t count_pending_reports(const struct watch *watch)
+{
+	size_t count = 0;
+
+	WATCH_EACH_RESOURCE(resource, watch)
+		count += resource->departure_ms && resource->awaits_stop;
+	return count;
+}
+
+/* The next monitor fails, unless a reported failure can take its place. */
 static void give_way(struct watched_resource *resource, size_t successor)
 {
 	struct watch *watch = resource->watch;
@@ -104,16 +123,16 @@ static void give_way(struct watched_resource *resource, size_t successor)
 						     "a neighbor answers there, but not here");
 	if (!resource->fails_monitor)
 		log_line(&watch->log, LOG_WARNING, "%s: %s", id, resource->departure_reason);
-	resource->fails_monitor = !resource->facts->may_report_failure;
-	if (resource->fails_monitor)
+	resource->fails_monitor = true;
+	if (!resource->facts->may_report_failure)
 		return;
 	WATCH_EACH_MEMBER(member, resource)
 		clear_failures(member, successor, false, id);
-	set_marker(resource, true);
+	if (count_pending_reports(watch) >= PENDING_REPORTS_MAX)
+		return;
+	steps_start_departure(resource);
+	resource->awaits_stop = true;
 	command_queue_add(&watch->commands, id, pacemaker_cmd_fail_resource(id, watch->node));
-	resource->needs_placement = false;
-	watch->changed_ms = resource->gave_way_ms = resource->departure_ms =
-		clock_ms(CLOCK_MONOTONIC);
 }
 
 static void restart(struct watched_resource *resource)
@@ -261,11 +280,11 @@ static void update_suspicion(struct watched_resource *resource)
 static void update_departure(struct watched_resource *resource)
 {
 	const struct instance_facts *facts = local_facts(resource);
-	const bool is_overdue = resource->watch->survey_ms >=
-				resource->departure_ms + FAILURE_RECORDED_MS;
+	const bool report_is_lost = resource->awaits_stop && facts->is_serving &&
+				    resource->watch->survey_ms >=
+					    resource->departure_ms + FAILURE_RECORDED_MS;
 
-	if (survey_is_current(resource) &&
-	    (instance_is_idle(facts) || (facts->is_serving && is_overdue)))
+	if (survey_is_current(resource) && (instance_is_idle(facts) || report_is_lost))
 		resource->departure_ms = 0;
 }
 

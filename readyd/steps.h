@@ -7,5 +7,8 @@
 /* Decides about a resource, and queues the commands of the step. */
 void steps_decide(struct watched_resource *resource);
 
+/* Notes that Pacemaker is about to learn of the failure by which this node gives way. A restart is then refused. */
+void steps_start_departure(struct watched_resource *resource);
+
 /* Makes RESOURCE-unready and the failure marker (ocf/call.h) match the facts. */
 void steps_publish(struct watched_resource *resource);

@@ -196,21 +196,25 @@ const char *cib_resource_node_attr(const struct cib *cib, const char *node, cons
 }
 
 static bool has_fail_count(const struct cib *cib, const char *node, const char *resource,
-			   const char *operation)
+			   const char *operation, const char *interval)
 {
 	AUTO_BUF struct buf name = BUF_INIT;
 
-	buf_addf(&name, FAIL_COUNT_PREFIX "%s", resource);
-	return cib_parse_score(cib_resource_node_attr(cib, node, name.data, operation)) > 0;
+	buf_addf(&name, FAIL_COUNT_PREFIX "%s#%s_", resource, operation);
+	return cib_parse_score(cib_resource_node_attr(cib, node, name.data, interval)) > 0;
 }
 
 bool cib_node_has_given_way(const struct cib *cib, const char *node, const char *resource)
 {
-	if (has_fail_count(cib, node, resource, "#start_0"))
-		XML_EACH(op, cib_resource_history(cib, resource, node), "lrm_rsc_op")
-			if (starts_with(xml_attr_or_empty(op, "exit-reason"), GIVING_WAY_PHRASE))
-				return true;
-	return has_fail_count(cib, node, resource, LEGACY_BAN_OPERATION);
+	XML_EACH(op, cib_resource_history(cib, resource, node), "lrm_rsc_op") {
+		if (!starts_with(xml_attr_or_empty(op, "exit-reason"), GIVING_WAY_PHRASE))
+			continue;
+		/* The history can outlast an expired fail count. */
+		if (has_fail_count(cib, node, resource, xml_attr_or_empty(op, "operation"),
+				   xml_attr_or_empty(op, "interval")))
+			return true;
+	}
+	return has_fail_count(cib, node, resource, LEGACY_BAN_NAME, "0");
 }
 
 const xmlNode *cib_option_nvpair(const struct cib *cib, const char *name)

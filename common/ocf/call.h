@@ -40,6 +40,7 @@ struct call {
 	bool is_probe;	      /* a monitor without an interval */
 	bool expects_stopped; /* a recurring monitor with role=Stopped */
 	bool promotable;      /* an instance of a promotable clone */
+	bool gives_way;	      /* a monitor that may fail with a hard error; see ocf/exit.h */
 	int check_level;
 	long long timeout_ms;
 	struct deadline deadline; /* the action's timeout, less a safety margin */

@@ -27,7 +27,7 @@ int exit_code_for_result(const struct call *call, int result)
 	const bool validates = !strcmp(call->action, "start") || !strcmp(call->action, "promote") ||
 			       !strcmp(call->action, "validate-all");
 
-	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED || validates)
+	if (code < OCF_ERR_ARGS || code > OCF_ERR_CONFIGURED || validates || call->gives_way)
 		return code;
 	return call->is_probe && !call->run_record.count ? OCF_NOT_RUNNING : OCF_ERR_GENERIC;
 }

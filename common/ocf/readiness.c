@@ -210,7 +210,7 @@ static bool is_tolerated(struct call *call, long long tolerance_ms)
 	return tolerance_ms && !call_store_in_record(call, RECORD_KEY_PROBLEM_SINCE, text);
 }
 
-bool readiness_fails_monitor(struct call *call, struct readiness *readiness, long long tolerance_ms)
+int readiness_fails_monitor(struct call *call, struct readiness *readiness, long long tolerance_ms)
 {
 	const bool has_problem = readiness->level != READINESS_READY;
 	const bool was_accepted = record_get(&call->run_record, RECORD_KEY_PROBLEM_ACCEPTED);
@@ -218,10 +218,14 @@ bool readiness_fails_monitor(struct call *call, struct readiness *readiness, lon
 
 	/* A probe delays the whole transition, and the recurring monitor follows it. */
 	if (!call->agent->check_readiness || (call->is_probe && call_local_node_name()))
-		return false;
+		return 0;
 	if (!has_problem && record_get(&call->run_record, RECORD_KEY_PROBLEM_SINCE))
 		(void)call_store_in_record(call, RECORD_KEY_PROBLEM_SINCE, NULL);
 	advice = readiness_daemon_consult(call, true, has_problem);
+	/* A promoted instance must fail as such, so that it is demoted. Its restart is refused instead. */
+	call->gives_way = advice.is_hard_failure && !call->promotable;
+	if (call->gives_way)
+		return fault_set(&call->fault, FAULT_ARGS, -EHOSTDOWN, "%s", advice.problem);
 	if (advice.is_leaving)
 		*readiness = (struct readiness){.level = READINESS_READY};
 	if (!has_problem && *advice.problem)

@@ -34,11 +34,11 @@ int readiness_admit(struct call *call);
 
 /*
  * For the monitor of a serving instance, whose problems are in *readiness. Adds one that only the daemon can
- * detect, and removes all while the daemon moves the resource. Returns whether the monitor must fail.
+ * detect, and removes all while the daemon moves the resource. Returns 1 if the monitor must fail, 0 if not,
+ * or -errno with the call's fault set if it must fail with a hard error.
  * Without a daemon, it fails only if consecutive monitors have found a problem for tolerance_ms.
  */
-bool readiness_fails_monitor(struct call *call, struct readiness *readiness,
-			     long long tolerance_ms);
+int readiness_fails_monitor(struct call *call, struct readiness *readiness, long long tolerance_ms);
 
 /*
  * For the recurring monitor of an instance that does not serve. If config is NULL, the node is unable for

@@ -11,11 +11,12 @@
 #include "base/fault.h"
 
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"
-/* Starts the exit reason of the start that a node refuses in order to give way. */
+/* Starts the exit reason of the action that fails so that a node gives way. */
 #define GIVING_WAY_PHRASE "giving way to "
 #define FAIL_COUNT_PREFIX "fail-count-"
 /* Release 0.4.0 gives way by setting the fail count of this operation to INFINITY. */
-#define LEGACY_BAN_OPERATION "#readiness_0"
+#define LEGACY_BAN_NAME "readiness"
+#define LEGACY_BAN_OPERATION "#" LEGACY_BAN_NAME "_0"
 /* A private attribute that floatip's probe sets: "NUMBER TEXT". Each probe uses a new number. */
 #define PROBE_REPORT_ATTRIBUTE_SUFFIX "-probed-v1"
 /* Part of every text with the code DEGRADED_CREDENTIALS, because `quorate status` of 0.3.0 looks for it. */

@@ -740,11 +740,13 @@ static int role_apply_readiness(struct call *call, const void *config,
 				struct role_state_verdict *verdict)
 {
 	struct readiness readiness = {.level = READINESS_READY};
-	bool fails;
+	int fails;
 
 	if (verdict->readiness)
 		readiness = *verdict->readiness;
 	fails = readiness_fails_monitor(call, &readiness, verdict->tolerance_ms);
+	if (fails < 0)
+		return fails;
 	if (readiness.level != READINESS_READY && (fails || verdict->state == ROLE_ACTIVE)) {
 		(void)fault_set(&call->fault, FAULT_GENERIC, 0, "%s", readiness.reason);
 		verdict->state = fails ? ROLE_FAILED : ROLE_ACTIVE_DEGRADED;
