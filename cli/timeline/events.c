@@ -426,7 +426,7 @@ static bool parse_op_request(const char *line, struct event *event)
 
 /*
  * Every node logs "Setting fail-count-db#monitor_10000[n1]: (unset) -> 1", wherever the monitor ran.
- * A ban of the readiness daemon of release 0.4.0 counts like a failed monitor.
+ * A failure that a daemon reports counts like a failed monitor.
  */
 static bool parse_fail_count(const char *line, struct event *event)
 {
@@ -435,7 +435,7 @@ static bool parse_fail_count(const char *line, struct event *event)
 
 	event->kind = EVENT_MONITOR_FAILED;
 	return value && ((*value >= '1' && *value <= '9') || *value == 'I') &&
-	       (strstr(rest, "#monitor_") || strstr(rest, LEGACY_BAN_OPERATION)) &&
+	       (strstr(rest, "#monitor_") || strstr(rest, "#asyncmon_") || strstr(rest, LEGACY_BAN_OPERATION)) &&
 	       sscanf(rest, "%127[^#]#%*[a-z]_%*[0-9][%127[^]]", event->subject,
 		      event->node_or_reason) == 2;
 }
