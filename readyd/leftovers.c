@@ -62,7 +62,8 @@ void leftovers_withdraw(const struct watched_resource *resource, bool is_deleted
 /* Returns false while the resource is still running. */
 static bool remove_files(const struct deleted_resource *deleted)
 {
-	static const char *const suffixes[] = {FAILURE_MARKER_SUFFIX, REACH_FILE_SUFFIX,
+	static const char *const suffixes[] = {FAILURE_MARKER_SUFFIX, ATTRIBUTE_CACHE_SUFFIX,
+					       LOCK_FILE_SUFFIX, REACH_FILE_SUFFIX,
 					       (RUN_RECORD_SUFFIX NEXT_START_ROUTES_FILE_SUFFIX)};
 	char record_path[RUN_FILE_PATH_MAX];
 
@@ -79,8 +80,8 @@ void leftovers_update(struct watch *watch)
 	size_t kept = 0;
 
 	for (size_t i = 0; i < watch->deleted_count; i++)
-		if (!remove_files(&watch->deleted[i]) &&
-		    !survey_find(&watch->survey, watch->deleted[i].id))
+		if (!survey_find(&watch->survey, watch->deleted[i].id) &&
+		    !remove_files(&watch->deleted[i]))
 			watch->deleted[kept++] = watch->deleted[i];
 	watch->deleted_count = kept;
 }

@@ -51,7 +51,7 @@ static bool may_refresh(const struct instance_facts *facts, bool is_overdue)
 {
 	return facts->is_stopped &&
 	       (!facts->has_fail_count || facts->cleanup_effect == CLEANUP_IS_SAFE ||
-		(facts->failures.has_given_way && is_overdue));
+		(facts->failures.has_failed && is_overdue));
 }
 
 static void revive_daemon(struct watch *watch, size_t node, struct revival *revival)

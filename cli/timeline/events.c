@@ -435,7 +435,8 @@ static bool parse_fail_count(const char *line, struct event *event)
 
 	event->kind = EVENT_MONITOR_FAILED;
 	return value && ((*value >= '1' && *value <= '9') || *value == 'I') &&
-	       (strstr(rest, "#monitor_") || strstr(rest, "#asyncmon_") || strstr(rest, LEGACY_BAN_OPERATION)) &&
+	       (strstr(rest, "#monitor_") || strstr(rest, "#asyncmon_") ||
+		strstr(rest, LEGACY_BAN_OPERATION)) &&
 	       sscanf(rest, "%127[^#]#%*[a-z]_%*[0-9][%127[^]]", event->subject,
 		      event->node_or_reason) == 2;
 }

@@ -167,8 +167,9 @@ static int call_set_paths(struct call *call, const char *instance)
 	const char *directory = call_run_directory(), *agent = call->agent->name;
 
 	instance_to_file_name(instance, name);
-	(void)STR_CONCAT(call->lock_path, directory, "/", agent, "-", name, ".lock");
-	(void)STR_CONCAT(call->attribute_cache_path, directory, "/", agent, "-", name, ".attrs");
+	(void)STR_CONCAT(call->lock_path, directory, "/", agent, "-", name, LOCK_FILE_SUFFIX);
+	(void)STR_CONCAT(call->attribute_cache_path, directory, "/", agent, "-", name,
+			 ATTRIBUTE_CACHE_SUFFIX);
 	(void)STR_CONCAT(call->failure_marker_path, directory, "/", agent, "-", name,
 			 FAILURE_MARKER_SUFFIX);
 	if (STR_CONCAT(call->record_path, directory, "/", agent, "-", name, RUN_RECORD_SUFFIX) <

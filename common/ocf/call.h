@@ -21,9 +21,11 @@ struct param;
 
 #define RUN_FILE_PATH_MAX 512
 #define RUN_RECORD_SUFFIX ".state"
-/* These files of vip and ipvs outlive a stop. quorate-readyd removes them when the resource is deleted. */
+/* These files outlive a stop. quorate-readyd removes them when the resource is deleted. */
 #define NEXT_START_ROUTES_FILE_SUFFIX ".lost" /* after RUN_RECORD_SUFFIX */
 #define REACH_FILE_SUFFIX ".reach"
+#define LOCK_FILE_SUFFIX ".lock"
+#define ATTRIBUTE_CACHE_SUFFIX ".attrs"
 #define RECORD_KEY_REJECTED "rejected-v1" /* see ocf/rejected_params.h */
 
 /*
