@@ -383,24 +383,17 @@ static const struct conflict_set_id *install_get_conflict_set(struct installer *
 	return &in->conflict_set;
 }
 
-static int install_open_conflict_store(struct installer *in)
+/* Returns 0, -ENOBUFS if the limit is reached, or another -errno. */
+static int install_save_conflict(struct installer *in, const struct fs_entry *e,
+				 enum conflict_limit_multiplier factor)
 {
+	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * factor;
 	int r = 0;
 
 	if (in->conflicts_fd < 0)
 		r = conflicts_open(in->ctx->config, true, &in->conflicts_fd,
 				   in->error ? NULL : &in->fault);
 	in->error = in->error ? in->error : r;
-	return r;
-}
-
-/* Returns 0, -ENOBUFS if the limit is reached, or another -errno. */
-static int install_save_conflict(struct installer *in, const struct fs_entry *e,
-				 enum conflict_limit_multiplier factor)
-{
-	const uint64_t limit = ((uint64_t)in->ctx->config->conflict_limit << 20) * factor;
-	int r = install_open_conflict_store(in);
-
 	if (r)
 		return r;
 	if (in->conflict_store_bytes == UINT64_MAX)
