@@ -8,11 +8,15 @@ ends all faults and checks that
 - every content that no user deleted or overwrote is in place or in a listed conflict. The only exception is a content
   whose last copy was destroyed by a power loss or a revert itself;
 - no file that was never changed has become a conflict.
+
+With --site the disk belongs to the site: the state files are elsewhere, and deployments run in the directory and its
+parent. "settle" then also checks that each node has kept whatever its conflict store or its trash has ever contained.
 """
 
 import argparse
 import contextlib
 import random
+import shutil
 import subprocess
 import sys
 import time
@@ -23,10 +27,12 @@ from contents import Contents, files
 from machine import DIRECTORY, FLUSH_JOURNAL, FLUSH_NOTHING, RESOURCE, SECRET, Machine, run
 from node import LAB, Violation, wait_until_clear
 from oracle import difference, picture
+from stores import Stores
 
 NODES = ['n1', 'n2', 'n3']
 CLONE = f'{RESOURCE}-clone'
 STORES = ['conflicts', 'trash']
+TICK = 6  # seconds within which a daemon maintains its trash and the second links of its conflicts
 ACCEPT_AFTER = 15  # seconds for which the cluster gets the chance to recover without "accept"
 
 
@@ -73,6 +79,27 @@ def random_steps(seed: int, rounds: int) -> list[str]:
     return steps
 
 
+def random_site_steps(seed: int, rounds: int) -> list[str]:
+    """Each round gives a node conflicts and a large trash, and then exposes them to everything else in a random order."""
+    choose = random.Random(seed)
+    steps = []
+    for _ in range(rounds):
+        node, other = choose.sample(NODES, 2)
+        events = [[f'crowd:{node}', f'move:{node}', 'tick', 'settle', 'deploy'], [f'deploy_around:{node}'],
+                  [f'stray:{node}'], [f'move:{other}'], [f'stray:{choose.choice(NODES)}'],
+                  [f'{choose.choice(["crash", "crash_before_commit"])}:{choose.choice(NODES)}', 'write', 'boot']]
+        promotion = events[0]
+        choose.shuffle(events)
+        # An earlier full disk would leave the promotion no trash to lose.
+        events.insert(choose.randint(events.index(promotion) + 1, len(events)),
+                      [f'fill:{choose.choice(NODES)}', 'write', f'move:{choose.choice(NODES)}', 'free'])
+        steps += [f'move:{other}', 'purge', f'stray:{node}', f'stray:{node}']
+        for event in events:
+            steps += ['write', *event]
+        steps += ['settle']
+    return steps
+
+
 def holds_within(seconds: float, condition: Callable[[], object]) -> bool:
     end = time.monotonic() + seconds
     while not condition():
@@ -87,6 +114,7 @@ class Run:
         self.random = random.Random(options.seed)
         self.contents = Contents(options.seed)
         self.machines = [Machine(name, options.work, options.build) for name in NODES]
+        self.stores = {machine.name: Stores(machine) for machine in self.machines if options.site}
         self.trash_counts: bool = options.trash
         self.timeout: float = options.timeout
         self.destroyed = 0
@@ -122,7 +150,7 @@ class Run:
     def install(self) -> None:
         run(LAB, 'up', '3')
         for machine in self.machines:
-            machine.install()
+            machine.install(state_on_disk=not self.stores)
         self.contents.populate(self.machines[0].tree)
         self.configure('cibadmin', '--create', '--scope', 'resources', '--xml-text', resource_xml())
         self.settle()
@@ -155,6 +183,11 @@ class Run:
         run(LAB, 'wait', 'offline', machine.name, '60')
         self.await_idle()
 
+    def remember_stores(self) -> None:
+        for stores in self.stores.values():
+            if stores.machine.on:
+                stores.remember()
+
     # Steps
 
     def write(self) -> None:
@@ -164,6 +197,48 @@ class Run:
 
     def wait(self) -> None:
         time.sleep(3)
+
+    def tick(self) -> None:
+        time.sleep(TICK)
+
+    def stray(self, machine: Machine) -> None:
+        """Writes a file on any node, always under the same name."""
+        with contextlib.suppress(OSError, subprocess.CalledProcessError):
+            self.contents.write(machine.tree / f'orders/{machine.name}', 100)
+            machine.run(machine.command, 'sync', RESOURCE)
+
+    def purge(self) -> None:
+        """Deletes a quarter of the disk."""
+        if source := self.source(30):
+            for number in range(30):
+                with contextlib.suppress(OSError):
+                    self.contents.write(source.tree / f'archive/{number}', 200000)
+            holds_within(30, lambda: not self.divergence())
+            self.contents.forget(self.contents.found_in(files(source.tree / 'archive')))
+            shutil.rmtree(source.tree / 'archive')
+            holds_within(30, lambda: not self.divergence())
+
+    def deploy(self) -> None:
+        """Removes what root's `rsync --delete` finds in the source's directory. That includes its trash."""
+        self.tick()
+        if source := self.source(30):
+            run('rm', '-rf', source.tree / '.quorate')
+            self.stores[source.name].trash.clear()
+            holds_within(30, lambda: not self.stores[source.name].losses())
+
+    def deploy_around(self, machine: Machine) -> None:
+        self.tick()
+        run('rsync', '--recursive', '--delete', '--exclude=/www', '--exclude=/filler', '--exclude=/lost+found',
+            f'{Path(__file__).parent}/', f'{machine.disk.top}/')
+
+    def upgrade(self, machine: Machine) -> None:
+        """Ends the use of the earlier release, as tests/long/older-build.sh defines it."""
+        machine.run('touch', '/var/log/upgraded')
+        machine.run('env', f'QUORATE_LIBEXECDIR={machine.command.parent}', machine.command, 'renew', RESOURCE)
+
+    def downgrade(self, machine: Machine) -> None:
+        machine.run('rm', '/var/log/upgraded')
+        self.crash(machine)
 
     def standby(self, machine: Machine, value: str = 'on') -> None:
         self.configure('crm_attribute', '--node', machine.name, '--name', 'standby', '--update', value)
@@ -214,6 +289,9 @@ class Run:
     def fill(self, machine: Machine) -> None:
         machine.disk.fill()
 
+    def crowd(self, machine: Machine) -> None:
+        machine.disk.crowd()
+
     def free(self) -> None:
         for machine in self.machines:
             machine.disk.free()
@@ -251,6 +329,7 @@ class Run:
             if not holds_within(ACCEPT_AFTER, lambda: not self.divergence()):
                 self.accept()
         wait_until_clear(self.divergence, self.timeout)
+        wait_until_clear(lambda: ''.join(stores.losses() for stores in self.stores.values()), self.timeout)
         conflicts = [path for machine in self.machines for path in machine.conflicts()]
         found = self.contents.found_in(files(self.machines[0].tree) + conflicts)
         if self.trash_counts:
@@ -270,8 +349,9 @@ def main() -> int:
     parser.add_argument('--work', type=Path, required=True, help='an empty directory for the disks')
     parser.add_argument('--timeout', type=float, default=60, help='seconds for the nodes to converge')
     parser.add_argument('--trash', action='store_true', help='a content in the trash counts as preserved')
+    parser.add_argument('--site', action='store_true')
     options = parser.parse_args()
-    steps = options.steps.split() or random_steps(options.seed, options.rounds)
+    steps = options.steps.split() or (random_site_steps if options.site else random_steps)(options.seed, options.rounds)
     test = Run(options)
     played: list[str] = []
     try:
@@ -284,15 +364,18 @@ def main() -> int:
                   *(machine.name for machine in machines), flush=True)
             played.append(step)
             getattr(test, name)(*machines)
+            test.remember_stores()
     except Violation as violation:
         for machine in test.machines:
             print(f'log of {machine.name}:', *machine.log()[-40:], f'status: {machine.status()}', sep='\n')
         print(f'violation: {violation}')
         print(f'replay: PRODUCT={options.build} SEED={options.seed} STEPS="{" ".join(played)}" '
-              'tests/cluster/test-rsync-property-faults')
+              f'{"SITE=yes " * options.site}tests/cluster/test-rsync-property-faults')
         return 1
     print(f'# seed {options.seed}: {len(steps)} steps, {len(test.contents.expected)} contents preserved, '
           f'{test.destroyed} destroyed by the faults themselves, {test.accepted} uses of accept')
+    for name, stores in test.stores.items():
+        print(f'# {name} has saved {len(stores.conflicts)} conflicts and {len(stores.trash)} files in its trash')
     return 0
 
 

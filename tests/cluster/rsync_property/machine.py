@@ -50,10 +50,13 @@ class Disk:
             image = again
         return image
 
-    def save(self) -> None:
+    def flush(self) -> None:
         descriptor = self.open()
         LIBC.syncfs(descriptor)
         os.close(descriptor)
+
+    def save(self) -> None:
+        self.flush()
         self.checkpoint = self.stable_image()
 
     def replace(self, image: bytes) -> None:
@@ -77,6 +80,16 @@ class Disk:
                     while True:
                         os.posix_fallocate(filler.fileno(), os.fstat(filler.fileno()).st_size, size)
 
+    def available(self) -> int:
+        usage = os.statvfs(self.top)
+        return usage.f_bavail * usage.f_frsize
+
+    def crowd(self) -> None:
+        """Fills the disk up to its last sixth."""
+        if (excess := self.available() - SIZE // 6) > 0:
+            with open(self.top / 'filler', 'ab') as filler:
+                os.posix_fallocate(filler.fileno(), os.fstat(filler.fileno()).st_size, excess)
+
     def free(self) -> None:
         (self.top / 'filler').unlink(missing_ok=True)
 
@@ -92,9 +105,10 @@ class Machine:
     def run(self, *command: object) -> str:
         return run(LAB, 'exec', self.name, '--', *command)
 
-    def install(self) -> None:
-        self.run('sh', '-c', f'ln -s {self.disk.top} {DISK}/disk && ln -s disk/state {DISK}/quorate && '
-                 f'umask 077 && echo quorate:secret >{SECRET}')
+    def install(self, state_on_disk: bool) -> None:
+        self.run('sh', '-c', f'ln -s {self.disk.top} {DISK}/disk && umask 077 && echo quorate:secret >{SECRET}')
+        if state_on_disk:
+            self.run('ln', '-s', 'disk/state', f'{DISK}/quorate')
 
     def status(self) -> str:
         """Returns the daemon's response to a monitor, or '' if it is not running."""
