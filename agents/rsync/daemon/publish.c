@@ -84,9 +84,12 @@ static bool source_has_other_filter(const struct daemon *d, const struct node_ta
 static void add_warning(const struct daemon *d, struct rsync_status *s)
 {
 	const struct node_table_entry *source = node_table_find_source(&d->cluster.node_table);
+	const struct trash *trash = &d->local_copy.pass_history.trash;
 
 	if (status_reports_problem(s))
 		return;
+	s->has_warning = d->filter_file_changed || source_has_other_filter(d, source) ||
+			 (trash_evicted_recently(trash) && trash->disk_is_tight);
 	if (d->filter_file_changed)
 		(void)snprintf(
 			s->message, sizeof(s->message),
@@ -95,11 +98,8 @@ static void add_warning(const struct daemon *d, struct rsync_status *s)
 		(void)snprintf(
 			s->message, sizeof(s->message),
 			"filter_file differs on the source: update it on all nodes, then run quorate-rsync renew on each");
-	else if (trash_evicted_recently(&d->local_copy.pass_history.trash))
+	else if (trash_evicted_recently(trash) && (s->has_warning || !*s->message))
 		(void)snprintf(s->message, sizeof(s->message), TRASH_EVICTED_MESSAGE);
-	else
-		return;
-	s->has_warning = true;
 }
 
 /* Collects the status that the agent, the other nodes and the administrator receive. */

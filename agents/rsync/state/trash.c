@@ -507,6 +507,7 @@ void trash_enforce_limits(const struct daemon_context *ctx)
 	if (t->sweep_job || trash_open(ctx->config, false, &store, NULL))
 		return;
 	disk = measure_disk(store, limit);
+	t->disk_is_tight = disk.bytes_over_reserve < (int64_t)(disk.available_bytes / 2);
 	due = llabs(now - t->measured_at) > age / 50 || trash_exceeds_limits(ctx, &disk);
 	s = !t->measured_at || (t->usage.accounted_bytes && due) ? calloc(1, sizeof(*s)) : NULL;
 	if (!s) {

@@ -42,6 +42,7 @@ struct trash {
 	struct trash_usage usage; /* the last measurement, plus the files added since */
 	time_t measured_at, evicted_at, noticed_at; /* 0: never */
 	uint64_t free_bytes_target;		    /* free bytes that a transfer waits for */
+	bool disk_is_tight;			    /* less than twice the reserve is free */
 	struct blocking_job *sweep_job;
 	struct loop_timer space_timer; /* expires before a fast writer could fill the disk */
 };
