@@ -323,14 +323,17 @@ struct decision readiness_decide(const struct situation *s, const struct history
 
 enum admission readiness_decide_admission(const struct situation *s, const struct history *history)
 {
+	const bool is_unable = s->level == READINESS_UNABLE;
+	const bool is_retry = history->last_resort_ms &&
+			      s->now_ms - history->last_resort_ms < OUTAGE_ENDS_AFTER_MS;
 	enum admission admission = ADMISSION_GRANTED;
 
-	if (s->is_ready || !s->is_managed ||
-	    (history->last_resort_ms && s->now_ms - history->last_resort_ms < OUTAGE_ENDS_AFTER_MS))
+	if (s->is_ready || !s->is_managed || (is_retry && !is_unable))
 		return ADMISSION_GRANTED;
 	for (const struct other_node *other = s->others; other < s->others + s->other_count;
 	     other++) {
-		if (!other->is_ready || other->is_excluded)
+		if (is_unable ? other->comparison == OTHER_NOT_BETTER :
+				!other->is_ready || other->is_excluded)
 			continue;
 		if (other->placement == PLACEMENT_POSSIBLE)
 			return ADMISSION_REFUSED;

@@ -127,6 +127,9 @@ enum admission {
 	ADMISSION_REFUSED,
 };
 
-/* Decides whether a start may proceed. It is refused only in favor of a ready node, and never in a retry. */
+/*
+ * Decides whether a start may proceed. A node that is unable refuses it in favor of any better one. Any other refuses it
+ * only in favor of a ready one, and never in a retry.
+ */
 enum admission readiness_decide_admission(const struct situation *situation,
 					  const struct history *history);

@@ -14,6 +14,11 @@ struct vip_config;
 
 /* Run record key: the start cut its conflict probe short, so the next monitor must complete it. */
 #define RECORD_KEY_CONFLICT_PROBE_DUE "conflict-probe-due-v1"
+/* Run record key: an interface had no carrier at the start, so no neighbor has heard the announcements. */
+#define RECORD_KEY_ANNOUNCEMENTS_DUE "announcements-due-v1"
+
+/* Sends the announcements if they are due. After a failure, they remain so. */
+void send_due_announcements(struct call *call, const struct vip_config *config);
 
 /* Probes for conflicts, adds the addresses, routes and rules, and announces the addresses. */
 int start_addresses(struct call *call, const struct vip_config *config);

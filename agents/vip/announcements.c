@@ -16,6 +16,7 @@
 #include "net/addr.h"
 #include "ocf/call.h"
 #include "ocf/readiness.h"
+#include "vip/addresses.h"
 #include "vip/config.h"
 #include "vip/snapshot.h"
 #include "vip/wanted_addr.h"
@@ -133,8 +134,11 @@ static bool announcements_wait(struct announcements *a, const struct deadline *d
  */
 static long announcements_planned_count(const struct call *call, const struct vip_config *config)
 {
+	const bool follows_fault = failure_cleanup_pending(call) ||
+				   record_get(&call->run_record, RECORD_KEY_ANNOUNCEMENTS_DUE);
+
 	if (call_has_param(call, "arp_count") || config->arp_interval != PARAM_UNSET ||
-	    !failure_cleanup_pending(call))
+	    !follows_fault)
 		return config->arp_count;
 	return ANNOUNCE_COUNT_AFTER_VIP_FAILURE;
 }

@@ -41,10 +41,12 @@ static void check_link(struct net_snapshot *snapshot, int ifindex, const struct 
 
 	if (!link || (!link_is_up(link) && checks->starting))
 		return;
-	if (health_of_link(config, &snapshot->links, link, &fault) != ROLE_ACTIVE)
+	if (health_of_link(config, &snapshot->links, link, &fault) != ROLE_ACTIVE) {
 		readiness_add_problem(&findings->readiness,
 				      link_is_up(link) ? READINESS_UNABLE : READINESS_IMPAIRED,
 				      "%s", fault.reason);
+		findings->carrier_loss_count += link_is_up(link) && !link_has_carrier(link);
+	}
 	if (!link_is_up(link))
 		findings->grace_ms = MAX(findings->grace_ms, config->network_wait);
 	if (findings->link_count < READINESS_LINKS_MAX && link_uses_arp_or_ndp(link))
@@ -183,8 +185,13 @@ static int check_for_daemon(struct call *call, const struct vip_config *config,
 		findings->interval_ms = READINESS_RECHECK_INTERVAL_MS;
 	}
 	findings->holds_address = vip_has_active_address(config, &snapshot.addrs);
-	if (findings->is_serving && has_all_addresses(&snapshot))
-		return vip_check_serving(call, &snapshot, findings);
+	if (findings->is_serving && has_all_addresses(&snapshot)) {
+		r = vip_check_serving(call, &snapshot, findings);
+		/* The carrier's return causes this check, whereas the next monitor may be far away. */
+		if (!r && findings->readiness.level != READINESS_UNABLE)
+			send_due_announcements(call, config);
+		return r;
+	}
 	findings->has_lost_address = findings->is_serving;
 	r = check_idle_node(call, config, checks, findings);
 	if (r || findings->readiness.level != READINESS_READY)

@@ -192,8 +192,9 @@ static int start_set_links_up(struct start_context *start)
 							 start->wanted_addrs.items[i].ifindex);
 		if (link && !link_is_up(link))
 			r = link_bring_up(&snapshot->netlink, link, fault);
-		else if (health_of_link(start->config, &snapshot->links, link, fault) !=
-			 ROLE_ACTIVE)
+		else if (!start->call->may_lack_carrier &&
+			 health_of_link(start->config, &snapshot->links, link, fault) !=
+				 ROLE_ACTIVE)
 			r = -ENETDOWN;
 	}
 	return r;
@@ -403,7 +404,9 @@ int start_addresses(struct call *call, const struct vip_config *config)
 	if (!r)
 		r = start_check_addr_conflicts(&start);
 	(void)record_set(&call->run_record, RECORD_KEY_CONFLICT_PROBE_DUE,
-			 r == PROBE_SHORTENED ? "yes" : NULL);
+			 r == PROBE_SHORTENED || call->may_lack_carrier ? "yes" : NULL);
+	(void)record_set(&call->run_record, RECORD_KEY_ANNOUNCEMENTS_DUE,
+			 call->may_lack_carrier ? "yes" : NULL);
 	if (r == PROBE_SHORTENED)
 		log_line(
 			&call->log, LOG_INFO,
@@ -508,4 +511,17 @@ int reannounce_addrs(struct call *call, const struct vip_config *config)
 	int r = start_init_and_select_links(&start, call, config);
 
 	return r ? r : start_announce_addrs(&start);
+}
+
+void send_due_announcements(struct call *call, const struct vip_config *config)
+{
+	const struct fault fault = call->fault;
+
+	if (!record_get(&call->run_record, RECORD_KEY_ANNOUNCEMENTS_DUE))
+		return;
+	if (reannounce_addrs(call, config))
+		log_line(&call->log, LOG_WARNING, "%s", call->fault.reason);
+	else
+		(void)call_store_in_record(call, RECORD_KEY_ANNOUNCEMENTS_DUE, NULL);
+	call->fault = fault;
 }

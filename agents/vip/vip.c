@@ -438,6 +438,7 @@ static int vip_announce_or_save_routes(struct call *call, const void *config,
 		save_routes_required_by_start(call, c);
 	if (!role_is_serving(state) || observed->readiness.level == READINESS_UNABLE)
 		return 0;
+	send_due_announcements(call, c);
 	reannounce_addrs_on_link_change(call, c, &observed->links_to_reannounce);
 	return call->is_probe || !c->arp_count_refresh ? 0 : monitor_refresh_arp(call, c);
 }

@@ -167,23 +167,29 @@ int readiness_admit_restart(struct call *call)
 
 int readiness_admit(struct call *call)
 {
+	struct readiness_findings findings = {.link_count = 0};
 	struct readiness_advice advice;
 	struct readiness readiness;
-	bool has_problem, is_refused;
+	bool has_problem, is_unable, is_refused;
 
 	if (!call->agent->check_readiness)
 		return 0;
-	readiness = readiness_check(call, call->config, READINESS_BEFORE_START);
+	run_check(call, call->config, READINESS_BEFORE_START, &findings);
+	readiness = findings.readiness;
 	has_problem = readiness.level != READINESS_READY;
+	is_unable = readiness.level == READINESS_UNABLE;
 	/* The promotion score has already ranked the nodes. */
-	if (call->promotable || readiness.level == READINESS_UNABLE) {
+	if (call->promotable ||
+	    (is_unable && readiness.problem_count > findings.carrier_loss_count)) {
 		advice = has_problem ? readiness_daemon_consult(call, false, true) :
 				       (struct readiness_advice){.is_watched = false};
-		is_refused = readiness.level == READINESS_UNABLE;
+		is_refused = is_unable;
 	} else {
 		advice = readiness_daemon_admit(call, has_problem);
-		is_refused = advice.is_watched ? advice.must_fail :
-						 has_problem && refuses_without_daemon(call);
+		is_refused = advice.is_watched ?
+				     advice.must_fail :
+				     is_unable || (has_problem && refuses_without_daemon(call));
+		call->may_lack_carrier = is_unable;
 	}
 	if (is_refused && !advice.is_watched && call_local_node_name())
 		publish(call, &readiness);

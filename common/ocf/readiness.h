@@ -4,7 +4,7 @@
  * other nodes to quorate-readyd (ocf/readiness_client.h).
  *
  * While that daemon watches a resource, a problem is only a warning in a monitor, and a start is refused only if
- * the node is unable or a ready one could take the resource. Without it, the nodes are tried in turn: a new problem fails the monitor and the restart that follows,
+ * it could not succeed, or a better node could take the resource. Without it, the nodes are tried in turn: a new problem fails the monitor and the restart that follows,
  * and the next node keeps the resource even if it has the same problem. The agent then publishes RESOURCE-unready
  * itself. Outside a cluster, every problem is a failure.
  *

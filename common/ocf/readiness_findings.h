@@ -40,6 +40,8 @@ struct readiness_findings {
 	bool retry_is_futile; /* a start would fail on every node, for example because of a conflict */
 	long long grace_ms;    /* for which the problem, or a silent link, is tolerated */
 	long long interval_ms; /* between checks, if problems can arise without a network change */
+	unsigned int
+		carrier_loss_count; /* of the problems, in spite of which a start can succeed; not passed */
 	char netns[READINESS_NETNS_MAX]; /* of the links; "": the host's */
 	struct readiness_link links[READINESS_LINKS_MAX];
 	size_t link_count;

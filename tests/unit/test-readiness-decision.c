@@ -133,7 +133,7 @@ static void test_invariants_hold_in_every_situation(void **state)
 		assert_true(counts[step] > 0 || step == STEP_RESTART);
 }
 
-static void test_a_start_is_refused_only_for_a_ready_node(void **state)
+static void test_a_start_is_refused_only_for_a_better_node(void **state)
 {
 	const struct history none = {.level = READINESS_READY},
 			     retry = {.last_resort_ms = START_MS};
@@ -141,11 +141,16 @@ static void test_a_start_is_refused_only_for_a_ready_node(void **state)
 	struct situation s;
 
 	for (unsigned long n = 0; nth_situation(n, &s, &other); n++) {
-		assert_int_equal(readiness_decide_admission(&s, &none) == ADMISSION_REFUSED,
-				 s.is_managed && !s.is_ready && other.is_ready &&
-					 !other.is_excluded &&
+		const bool is_unable = s.level == READINESS_UNABLE;
+		const bool other_is_preferable = is_unable ? other.comparison != OTHER_NOT_BETTER :
+							     other.is_ready && !other.is_excluded;
+		const enum admission admission = readiness_decide_admission(&s, &none);
+
+		assert_int_equal(admission == ADMISSION_REFUSED,
+				 s.is_managed && !s.is_ready && other_is_preferable &&
 					 other.placement == PLACEMENT_POSSIBLE);
-		assert_int_equal(readiness_decide_admission(&s, &retry), ADMISSION_GRANTED);
+		assert_int_equal(readiness_decide_admission(&s, &retry),
+				 is_unable ? admission : ADMISSION_GRANTED);
 	}
 }
 
@@ -468,7 +473,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_invariants_hold_in_every_situation),
-		cmocka_unit_test(test_a_start_is_refused_only_for_a_ready_node),
+		cmocka_unit_test(test_a_start_is_refused_only_for_a_better_node),
 		cmocka_unit_test(test_each_problem_has_its_tolerance),
 		cmocka_unit_test(test_a_short_carrier_loss_during_a_shared_fault_moves_nothing),
 		cmocka_unit_test(test_a_node_without_failures_is_preferred),
