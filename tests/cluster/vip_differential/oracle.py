@@ -38,7 +38,7 @@ class Record:
     escapable: set[str] = field(default_factory=set)  # the nodes with a fault that a move could avoid
     fault_seconds: float = 0  # of the longest interruption; measured, and never too short
     fault_ended: float = 0
-    detection: float = 0  # by how much the phase of a monitor can favor either cluster
+    detection: float = 0  # by how much the timers of monitors and of Corosync can favor either cluster
     reference_busy: float = 0  # Pacemaker's transitions with IPaddr2, which reflect the machine's load
     reference_outages: set[str] = field(default_factory=set)
     commands_while_apart: Counter[str] = field(default_factory=Counter)  # by service

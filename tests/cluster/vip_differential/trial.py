@@ -20,11 +20,16 @@ from pair import TIMEOUT, Pair, Stuck
 from plan import LASTING, Action, Fault, Step
 
 DETECTION = 3  # seconds in which vip notices a deleted address
+RECONNECTION = 10  # the token timeout, within which Corosync resumes at a random time after a fault of its link
 DECISION = 2  # from the end of the tolerance to vip's decision
 LINGER = 12  # longer than vip's shortest hold after a fault
-CATCH_UP = 20  # longer than any allowance for a cluster that has settled
+CATCH_UP = 20  # ends the wait for a service that is down in a cluster that has settled
 FAULTS = {'carrier': 'no carrier on {}', 'port': 'the switch drops the frames of {}', 'gateway': 'the gateway is silent for {}',
           'restart': 'a network restart deletes the addresses of {}'}
+ACTIONS = {'move': 'move {member} to {node}', 'ban': 'ban {member} from {node}', 'clear': 'clear the move or ban of {site}',
+           'standby': 'put {node} in standby', 'online': 'end every standby', 'cleanup': 'clean up all failures',
+           'disable': 'disable {member}', 'enable': 'enable {member}', 'delete': 'delete {site}', 'create': 'create {site} again',
+           'crash': '{member} crashes on {node}'}
 
 
 class Trial:
@@ -117,12 +122,12 @@ class Trial:
 
     def act(self, site: Site, action: Action, node: str) -> None:
         verb, member = action.verb, action.member
-        self.pair.tell(' '.join(filter(None, [verb, member or site.name * (verb in ('clear', 'delete', 'create')),
-                                              node * (verb in ('move', 'ban', 'standby', 'crash'))])))
+        self.pair.tell(ACTIONS[verb].format(site=site.name, member=member, node=node))
         self.pair.record.commands_while_apart.update(
             name for name, place in self.candidate.placement.items() if self.reference.placement.get(name) != place)
         if verb in ('move', 'ban'):  # crm_resource would refuse a move in the cluster whose resource is already there
-            self.configure(element('constraints', site.location('request', member, node, '-' * (verb == 'ban') + 'INFINITY')))
+            score = 'INFINITY' if verb == 'move' else '-INFINITY'
+            self.configure(element('constraints', site.location('request', member, node, score)))
         elif verb == 'clear':
             self.delete(f'{site.name}-request')
         elif verb == 'delete':
@@ -155,12 +160,13 @@ class Trial:
                     for host in (['client'] if kind == 'gateway' else nodes)]
         self.pair.run(lambda cluster: cluster.ip('switch', *commands))
 
-    def suffer(self, step: Step, fault: Fault, roles: dict[str, str]) -> None:
+    def inject(self, step: Step, fault: Fault, roles: dict[str, str]) -> None:
         record = self.pair.record
         nodes = self.nodes if fault.role == 'all' else [roles[fault.role]]
         self.previous = roles['previous'] = nodes[0]
         record.escapable = set() if self.network.shared else set(nodes)
-        record.detection = DETECTION * (fault.kind == 'restart')
+        if fault.kind == 'restart':
+            record.detection = DETECTION + (RECONNECTION if self.network.shared else 0)
         for repeat in range(fault.repeats):
             self.pair.wait(fault.pause * bool(repeat))
             self.pair.tell(FAULTS[fault.kind].format(' '.join(nodes)))
@@ -183,14 +189,19 @@ class Trial:
         self.pair.wait(oracle.ALLOWANCE, lambda: self.pair.up[self.reference] == self.reference.services_placed())
 
     def checkpoint(self) -> None:
-        """Once both clusters have settled, every service that is up with IPaddr2 must be up with vip."""
-        def missing() -> set[str]:
-            return self.pair.up[self.reference] - self.pair.up[self.candidate]
+        """Once both clusters have settled, a service that runs or is up with IPaddr2 must be so with vip.
+
+        Running counts even while a fault makes the service unreachable: a stopped one returns later when the fault ends.
+        """
+        def missing() -> list[str]:
+            stopped = self.reference.services_placed() - self.candidate.services_placed()
+            down = self.pair.up[self.reference] - self.pair.up[self.candidate]
+            return [f'{service} is {"stopped" if service in stopped else "down"}' for service in sorted(stopped | down)]
 
         self.pair.settle()
         if missing():
             if not self.pair.wait(CATCH_UP, lambda: not missing()):
-                raise Violation(f'up with IPaddr2, and still down with vip after {CATCH_UP} s: {", ".join(sorted(missing()))}')
+                raise Violation(f'only with vip, {CATCH_UP} s after both clusters have settled: {", ".join(missing())}')
             self.pair.settle()
 
     def check_move(self, member: str, node: str) -> None:
@@ -212,7 +223,7 @@ class Trial:
         roles = {'serving': serving, 'other': [node for node in self.nodes if node != serving][step.other],
                  'previous': self.previous}
         if step.fault:
-            self.suffer(step, step.fault, roles)
+            self.inject(step, step.fault, roles)
             self.checkpoint()
         else:
             for action in step.actions:
