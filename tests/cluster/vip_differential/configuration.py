@@ -170,8 +170,11 @@ def random_site(random: Random, name: str, first_host: int, network: Network, no
         locations.append((random.choice(names if obstacle == 'service ban' else list(addresses)), other, '-INFINITY'))
     failed_start = services[-1] if obstacle == 'failed start' and shape != 'database' else None
     tolerance = 3 if random.random() < (0.5 if services[0].slow else 0.1) else DEFAULT_TOLERANCE
-    return Site(name, addresses, services, members, shape == 'group', random.random() < 0.4, random.choice([3, 10]),
-                tolerance, locations, random.choice(nodes), failed_start)
+    ordered, monitor_seconds, first_node = random.random() < 0.4, random.choice([3, 10]), random.choice(nodes)
+    if obstacle.endswith('ban') and first_node == other:  # The addresses would stay where the clone cannot be promoted.
+        first_node = home
+    return Site(name, addresses, services, members, shape == 'group', ordered, monitor_seconds, tolerance, locations,
+                first_node, failed_start)
 
 
 def random_configuration(random: Random, seed: int) -> Configuration:
