@@ -31,7 +31,8 @@ def recovery_in_place(configuration: Configuration, step: Step, fault: Fault) ->
 
 
 def shared_switch_outage(configuration: Configuration, _: Step, fault: Fault) -> bool:
-    return configuration.network.shared and fault.role == 'all' and fault.seconds >= 5
+    """All nodes lose Corosync's link for almost the token timeout."""
+    return configuration.network.shared and fault.role == 'all' and fault.seconds >= 8
 
 
 def administration_during_fault(_: Configuration, step: Step, fault: Fault) -> bool:
