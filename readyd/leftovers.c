@@ -31,6 +31,23 @@ static void delete_attributes(const struct watched_resource *resource)
 	}
 }
 
+/*
+ * Pacemaker clears the failures of a deleted resource, but forgets them if the removal of its history aborts that
+ * transition. A cleanup no longer accepts its name, so the counts by which this node has given way are deleted directly.
+ */
+static void delete_fail_counts(const struct watched_resource *resource)
+{
+	static const char *const operations[] = {"#start_0", "#asyncmon_0", LEGACY_BAN_OPERATION};
+	const char *id = resource->facts->id;
+	char name[ATTRIBUTE_NAME_MAX];
+
+	for (size_t i = 0; i < ARRAY_SIZE(operations); i++) {
+		(void)STR_CONCAT(name, FAIL_COUNT_PREFIX, id, operations[i]);
+		command_queue_add(&resource->watch->commands, id,
+				  pacemaker_cmd_set_attribute(name, NULL));
+	}
+}
+
 static void remove_file(const char *agent, const char *id, const char *suffix)
 {
 	char path[RUN_FILE_PATH_MAX];
@@ -51,9 +68,8 @@ void leftovers_withdraw(const struct watched_resource *resource, bool is_deleted
 	remove_file(facts->agent, facts->id, FAILURE_MARKER_SUFFIX);
 	if (!is_deleted)
 		return;
-	if (local_facts(resource)->failures.has_failed || resource->departure_ms)
-		command_queue_add(&watch->commands, facts->id,
-				  pacemaker_cmd_clear_failures(facts->id, false, watch->node));
+	if (local_facts(resource)->failures.has_given_way || resource->gave_way_ms)
+		delete_fail_counts(resource);
 	deleted = exit_if_alloc_failed(ARRAY_APPEND(watch->deleted, watch->deleted_count));
 	(void)STR_CONCAT(deleted->agent, facts->agent);
 	(void)STR_CONCAT(deleted->id, facts->id);
