@@ -29,6 +29,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/deadline.h"
 #include "rsync/config.h"
@@ -73,6 +74,7 @@ void cutover_release(struct cutover *cut)
 	changes_clear(&cut->unannounced_deletions);
 	changes_clear(&cut->symlink_targets_to_delete);
 	path_times_release(&cut->awaited_files);
+	cut->newest_awaited_ns = 0;
 	path_times_release(&cut->wait_starts);
 	free(TAKE_PTR(cut->resolved_directory));
 	walk_release(&cut->walk);
@@ -133,6 +135,7 @@ static void add_outstanding_file(struct cutover *cut, const char *path, long lon
 	add_pending_new_path(cut, path);
 	if (!part || (failing && cut->started_ns - since_ns > FAILED_FILE_WAIT_S * NS_PER_SEC))
 		return;
+	cut->newest_awaited_ns = MAX(cut->newest_awaited_ns, since_ns);
 	for (char *end = strchr(part, '\0');; end = strrchr(part, '/')) {
 		long long known;
 
@@ -385,7 +388,8 @@ static bool install_must_wait(struct cutover *cut, const struct fs_entry *staged
 
 	if (entry_is_directory(live) && cut->expects_more_files)
 		return true;
-	if (!destination)
+	/* A new link replaces no release. One to a shared directory would hold its own release back for any upload. */
+	if (!destination || (!live->st.stx_mode && !dangling))
 		return false;
 	if (symlink_switch_must_wait(cut, live, destination))
 		return true;
@@ -486,6 +490,18 @@ static bool deletion_may_be_rename(const struct cutover *cut, const char *root)
 	return symlink_or_delete_in_grace(cut, root);
 }
 
+/* A file that was written after all outstanding ones, such as a lock, is superseded by none. It has overtaken them too. */
+static bool is_newer_than_awaited_files(const struct cutover *cut, const char *path)
+{
+	const long long awaited =
+		cut->newest_awaited_ns + clock_ns(CLOCK_REALTIME) - clock_ns(CLOCK_MONOTONIC);
+	AUTO_FS_ENTRY struct fs_entry e = FS_ENTRY_INIT;
+
+	return cut->newest_awaited_ns && !entry_open(cut->installer->top_fd, path, &e) &&
+	       !entry_is_directory(&e) &&
+	       MIN(statx_time_ns(e.st.stx_mtime), statx_time_ns(e.st.stx_ctime)) > awaited;
+}
+
 static bool deletion_must_wait(const struct cutover *cut, const char *root, const char *path)
 {
 	/* A large file that replaces a directory has not vanished, and cannot arrive before the deletion. */
@@ -495,7 +511,8 @@ static bool deletion_must_wait(const struct cutover *cut, const char *root, cons
 	    changes_find_topmost_covering(&cut->needed_by_old_symlinks, path) ||
 	    deletion_may_break_symlink(cut, root))
 		return true;
-	if (makes_way || !awaits_earlier_file(cut, root, ""))
+	if (makes_way || is_newer_than_awaited_files(cut, root) ||
+	    !awaits_earlier_file(cut, root, ""))
 		return false;
 	cut->transfer->result->deletions_awaiting_files += !strcmp(path, root);
 	return true;

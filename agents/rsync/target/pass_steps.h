@@ -178,6 +178,7 @@ struct cutover {
 	bool expects_more_files; /* more additions may follow from the same operation, such as a rename */
 	/* since when the oldest file at or below a path has been outstanding; "" is the top directory */
 	struct path_times awaited_files;
+	long long newest_awaited_ns; /* the same for the newest file anywhere */
 	struct path_times
 		wait_starts; /* taken from the history, which gets back those that still apply */
 	size_t unannounced_root_index;
