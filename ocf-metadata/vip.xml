@@ -211,7 +211,7 @@ s (the default), min, h, d. Range: 700ms to 10min.</longdesc>
     <parameter name="readiness_daemon" unique="0" required="0" reloadable="1">
       <longdesc lang="en">In a cluster, start the daemon quorate-readyd on every node. It compares the
 nodes' networks, moves the address after a fault, and clears failures. Without
-it, only the monitor detects a fault, and no neighbor is probed.</longdesc>
+it, a fault is only a warning of the monitor, and no neighbor is probed.</longdesc>
       <shortdesc lang="en">have quorate-readyd watch this resource</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>

@@ -121,7 +121,8 @@ struct situation situation_of(const struct watched_resource *resource, struct ot
 		.can_start = findings->readiness.level != READINESS_UNABLE &&
 			     !findings->retry_is_futile,
 		.had_problem = resource->had_problem,
-		.has_lost_address = findings->has_lost_address && facts->may_report_failure,
+		.has_lost_address = findings->has_lost_address && facts->may_report_failure &&
+				    !local_facts(resource)->report_would_exclude,
 		.checked_ms = MIN(resource->check.findings_ms, resource->watch->survey_ms),
 		.failures = local_facts(resource)->failures,
 		.is_stranded = facts->is_stranded,

@@ -152,6 +152,8 @@ static void read_fail_counts(const struct cib *cib, const struct cib_primitive *
 	failures->has_given_way = failures->has_failed &&
 				  cib_node_has_given_way(cib, node, primitive->id);
 	failures->is_excluded = threshold && total >= threshold;
+	/* Pacemaker counts a reported failure twice. */
+	facts->report_would_exclude = total + 2 == threshold;
 	failures->order = failures->has_failed ? MAX(failed_at, 1) * TRANSITIONS_PER_SECOND_MAX : 0;
 }
 

@@ -28,6 +28,7 @@ struct instance_facts {
 	bool has_fail_count; /* including failures that are left to the administrator */
 	bool is_serving,
 		is_stopped; /* according to its last operation; neither if that is in progress */
+	bool report_would_exclude; /* whereas a failed monitor would not */
 	bool will_run; /* in any role, when Pacemaker has finished; known only if the scheduler has run */
 	char *unready; /* the value of RESOURCE-unready, or NULL */
 	enum placement placement;

@@ -243,7 +243,7 @@ const struct param vip_params[] = {
 		.brief = "have quorate-readyd watch this resource",
 		.help = "In a cluster, start the daemon quorate-readyd on every node. It compares the "
 			"nodes' networks, moves the address after a fault, and clears failures. "
-			"Without it, only the monitor detects a fault, and no neighbor is probed.",
+			"Without it, a fault is only a warning of the monitor, and no neighbor is probed.",
 	},
 	{
 		CONFIG_PARAM(PARAM_BOOLEAN, clear_failures),

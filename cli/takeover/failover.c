@@ -300,9 +300,9 @@ static void add_takeover_result(struct assessment *assessment, const struct node
 	AUTO_BUF struct buf reasons = BUF_INIT;
 
 	if (reports_readiness_when_stopped(takeover->primitive) &&
-	    (may_move_to_remote_node(assessment->input->cib, takeover) ||
-	     !cib_daemon_watches(assessment->input->cib, takeover->primitive)) &&
-	    !cib_idle_monitor_interval_ms(assessment->input->cib, takeover->primitive))
+	    (!cib_daemon_watches(assessment->input->cib, takeover->primitive) ||
+	     (may_move_to_remote_node(assessment->input->cib, takeover) &&
+	      !cib_idle_monitor_interval_ms(assessment->input->cib, takeover->primitive))))
 		json_put(result, "unmonitored", json_true());
 	if (loss->fencing == FENCING_UNVERIFIED)
 		json_put(result, "unverified", json_sanitized_string(loss->fencing_problem.data));

@@ -12,6 +12,7 @@
 #include "base/fault.h"
 #include "base/num.h"
 #include "base/text.h"
+#include "ocf/params.h"
 #include "ocf/readiness_report.h"
 
 const xmlNode *cib_section(const struct cib *cib, const char *name)
@@ -463,13 +464,13 @@ bool agent_checks_readiness(const struct cib_primitive *resource)
 bool cib_daemon_watches(const struct cib *cib, const struct cib_primitive *resource)
 {
 	return agent_checks_readiness(resource) &&
-	       !readiness_is_turned_off(cib_parameter(cib, resource, READINESS_DAEMON_PARAMETER));
+	       !param_text_is_false(cib_parameter(cib, resource, READINESS_DAEMON_PARAMETER));
 }
 
 bool cib_daemon_clears_failures(const struct cib *cib, const struct cib_primitive *resource)
 {
 	return cib_daemon_watches(cib, resource) &&
-	       !readiness_is_turned_off(cib_parameter(cib, resource, CLEAR_FAILURES_PARAMETER));
+	       !param_text_is_false(cib_parameter(cib, resource, CLEAR_FAILURES_PARAMETER));
 }
 
 bool resource_has_agent(const struct cib_primitive *resource, const char *agent)

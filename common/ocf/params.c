@@ -75,7 +75,7 @@ bool param_text_is_false(const char *text)
 {
 	bool value;
 
-	return parse_boolean(strcasecmp, text, &value) && !value;
+	return text && parse_boolean(strcasecmp, text, &value) && !value;
 }
 
 static int parse_choice(const struct param *p, const char *text, int *ret_index,

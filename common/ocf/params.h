@@ -46,7 +46,7 @@ const struct param *params_find(const struct agent *agent, const char *name);
 /* A param_lookup_fn that reads OCF_RESKEY_* variables; the context is unused. */
 const char *params_getenv(const char *name, const void *context);
 
-/* Returns whether the text is one of the spellings of the boolean false. */
+/* Returns whether the text, which may be NULL, is one of the spellings of the boolean false. */
 bool param_text_is_false(const char *text);
 
 /*

@@ -13,6 +13,7 @@
 #include "cluster/pacemaker.h"
 #include "daemon/daemon_ctl.h"
 #include "ocf/call.h"
+#include "ocf/params.h"
 #include "ocf/readiness_report.h"
 
 #define ANSWER_TIMEOUT_MS (READINESS_ANSWER_DELAY_MAX_MS + 1000)
@@ -68,6 +69,11 @@ static int start_daemon(const struct call *call, const struct daemon_ctl *ctl, c
 	return r;
 }
 
+static bool daemon_is_turned_off(void)
+{
+	return param_text_is_false(params_getenv(READINESS_DAEMON_PARAMETER, NULL));
+}
+
 /* Returns 0, -ETIMEDOUT if a daemon exists but is slow, or another -errno if none watches the resource. */
 static int query_daemon(const struct call *call, const struct request *request, struct buf *answer)
 {
@@ -76,8 +82,7 @@ static int query_daemon(const struct call *call, const struct request *request, 
 	int r;
 
 	/* The instances of a globally unique clone are not watched. */
-	if (!call_local_node_name() || strchr(call->instance, ':') ||
-	    readiness_is_turned_off(getenv("OCF_RESKEY_" READINESS_DAEMON_PARAMETER)))
+	if (!call_local_node_name() || strchr(call->instance, ':') || daemon_is_turned_off())
 		return -ESRCH;
 	(void)STR_CONCAT(base, call_run_directory(), "/" READINESS_DAEMON_BASE_NAME);
 	r = daemon_ctl_init(&ctl, base);
@@ -97,7 +102,9 @@ static struct readiness_advice ask_for_advice(const struct call *call,
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 	const int r = query_daemon(call, request, &answer);
-	struct readiness_advice advice = {.is_watched = !r || r == -ETIMEDOUT};
+	/* If the daemon is turned off, nothing would clear a failure, so the agent must not try the nodes in turn either. */
+	struct readiness_advice advice = {.is_watched = !r || r == -ETIMEDOUT ||
+							daemon_is_turned_off()};
 	const char *problem = r ? NULL : strchr(answer.data, ' ');
 
 	advice.is_leaving = !r && !strcmp(answer.data, READINESS_ANSWER_LEAVING);

@@ -46,7 +46,7 @@ struct call;
 
 struct readiness_advice {
 	bool is_leaving; /* a warning would only abort the transition that moves the resource */
-	bool is_watched; /* the daemon decides whether the resource moves */
+	bool is_watched; /* only the daemon may have the resource moved */
 	bool must_fail;	 /* the action must fail, so that a better node gets the resource */
 	bool is_hard_failure; /* its exit code must keep Pacemaker from repeating it on this node */
 	char problem[FAULT_REASON_MAX]; /* "" if the daemon knows none */

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "base/line.h"
-#include "ocf/params.h"
 
 #define PROBLEM_COUNT_MAX 999999
 #define PROBLEM_COUNT_SUFFIX " problems)"
@@ -18,11 +17,6 @@ static const char *const level_names[] = {
 	[READINESS_ISOLATED] = "isolated",
 	[READINESS_UNABLE] = "unable",
 };
-
-bool readiness_is_turned_off(const char *value)
-{
-	return value && param_text_is_false(value);
-}
 
 void readiness_add_problem(struct readiness *readiness, enum readiness_level level,
 			   const char *format, ...)

@@ -51,9 +51,6 @@ struct readiness {
 	char reason[FAULT_REASON_MAX]; /* the first of them */
 };
 
-/* Takes the value of one of the parameters above, or NULL. */
-bool readiness_is_turned_off(const char *value);
-
 /* Adds a problem. Only those of the worst level count. */
 void readiness_add_problem(struct readiness *readiness, enum readiness_level level,
 			   const char *format, ...) PRINTF_LIKE(3, 4);
