@@ -59,11 +59,23 @@ static void answer_monitor(const struct pending_request *pending, struct watched
 	control_send_answer(pending->request, 0, answer.data);
 }
 
+/* A slow stop leaves time for the successor to become unavailable. */
+static bool may_have_successor(const struct watched_resource *resource)
+{
+	for (size_t i = 0; i < resource->watch->survey.node_count; i++)
+		if (resource->facts->instances[i].placement != PLACEMENT_IMPOSSIBLE)
+			return true;
+	return false;
+}
+
 /* Unless a failed start is fatal, Pacemaker would repeat it on this node, which only a hard error prevents. */
-static void answer_restart(struct control_request *request, const struct watched_resource *resource)
+static void answer_restart(struct control_request *request, struct watched_resource *resource)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 
+	if (resource->awaits_restart && !may_have_successor(resource))
+		resource->departure_ms = 0;
+	resource->awaits_restart = false;
 	if (resource->departure_ms)
 		buf_addf(&answer, "%s%s",
 			 resource->watch->survey.start_failure_is_fatal ?

@@ -97,7 +97,8 @@ static void set_marker(struct watched_resource *resource, bool exists)
 void steps_start_departure(struct watched_resource *resource)
 {
 	set_marker(resource, true);
-	resource->needs_placement = resource->fails_monitor = resource->awaits_stop = false;
+	resource->needs_placement = resource->fails_monitor = false;
+	resource->awaits_stop = resource->awaits_restart = false;
 	resource->watch->changed_ms = resource->gave_way_ms = resource->departure_ms =
 		clock_ms(CLOCK_MONOTONIC);
 }
@@ -131,7 +132,7 @@ static void give_way(struct watched_resource *resource, size_t successor)
 	if (count_pending_reports(watch) >= PENDING_REPORTS_MAX)
 		return;
 	steps_start_departure(resource);
-	resource->awaits_stop = true;
+	resource->awaits_stop = resource->awaits_restart = true;
 	command_queue_add(&watch->commands, id, pacemaker_cmd_fail_resource(id, watch->node));
 }
 

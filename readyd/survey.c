@@ -69,6 +69,8 @@ static bool may_give_way(const struct cib *cib, const struct cib_primitive *prim
 {
 	const long threshold = migration_threshold(cib, primitive);
 
+	if (!strcmp(on_fail_of(cib, primitive, "monitor"), "stop"))
+		return false;
 	if (threshold == 1 || !failure_restarts(cib, primitive, "monitor"))
 		return true;
 	return threshold && !word_is_in(on_fail_of(cib, primitive, "start"), "block stop ignore");

@@ -18,6 +18,7 @@
 #define NETWORK_CHECK_SPACING_MS 200 /* limits the checks during a stream of events */
 #define STALL_MIN_MS 2000
 #define PEER_CHANGE_DELAY_MS 500
+#define SLOW_DEPARTURE_MS 1000	     /* after which a survey checks the placement again */
 #define HOLD_POLL_INTERVAL_MS 1000   /* no event announces that a stock resource needs this node */
 #define URGENT_POLL_INTERVAL_MS 5000 /* while a decision waits for a change in Pacemaker */
 #define POLL_INTERVAL_MS 60000	     /* while it merely has a fail count */
@@ -121,6 +122,12 @@ static void on_survey(struct survey *survey, long long started_ms, void *data)
 	update_soon(watch);
 }
 
+static bool departure_is_slow(const struct watched_resource *resource)
+{
+	return resource->departure_ms && resource->awaits_restart &&
+	       clock_ms(CLOCK_MONOTONIC) - resource->departure_ms >= SLOW_DEPARTURE_MS;
+}
+
 static void prepare_survey(struct survey_request *request, void *data)
 {
 	const struct watch *watch = data;
@@ -132,7 +139,8 @@ static void prepare_survey(struct survey_request *request, void *data)
 		const char *id = resource->facts->id;
 
 		request->needs_schedule |= resource->departure_ms != 0;
-		if (resource->needs_placement || resource->is_starting)
+		if (resource->needs_placement || resource->is_starting ||
+		    departure_is_slow(resource))
 			ARRAY_PUSH(request->leaving, request->leaving_count, xstrdup(id));
 		if (resource->needs_cleanup_effect)
 			ARRAY_PUSH(request->recovered, request->recovered_count, xstrdup(id));

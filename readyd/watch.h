@@ -46,6 +46,7 @@ struct watched_resource {
 	/* From the report of a failure until Pacemaker has given up this node, a start is refused for that reason. */
 	long long departure_ms;
 	char departure_reason[FAULT_REASON_MAX];
+	bool awaits_restart;
 	bool awaits_stop; /* the failure has been reported, and Pacemaker has not yet acted on it */
 	long long suspect_since_ms;	    /* while it serves with a problem or a doubt */
 	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready */

@@ -42,7 +42,7 @@ struct call {
 	bool is_probe;	      /* a monitor without an interval */
 	bool expects_stopped; /* a recurring monitor with role=Stopped */
 	bool promotable;      /* an instance of a promotable clone */
-	bool gives_way;	      /* a monitor that may fail with a hard error; see ocf/exit.h */
+	bool gives_way;	      /* the action may fail with a hard error; see ocf/exit.h */
 	bool may_lack_carrier; /* a start that quorate-readyd has admitted in spite of that */
 	int check_level;
 	long long timeout_ms;

@@ -10,7 +10,7 @@
  * The effects of 2 to 6 last until a cleanup or the failure-timeout, and can stop an instance that
  * is healthy. Therefore only the actions that validate the configuration return them: start,
  * promote and validate-all. tests/conformance/test-ocf-exit-codes verifies this with Pacemaker's
- * scheduler. The exception is a monitor by which the node gives way (ocf/readiness.h).
+ * scheduler. The exception is an action by which the node gives way (ocf/readiness.h).
  */
 #pragma once
 

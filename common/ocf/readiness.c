@@ -161,6 +161,7 @@ int readiness_admit_restart(struct call *call)
 	advice = readiness_daemon_admit_restart(call);
 	if (!advice.must_fail)
 		return 0;
+	call->gives_way = true;
 	return fault_set(&call->fault, advice.is_hard_failure ? FAULT_ARGS : FAULT_GENERIC,
 			 -EHOSTDOWN, "%s", advice.problem);
 }

@@ -478,8 +478,9 @@ static int demote_locked(struct call *call)
 		r = role_get_state(call, config, &state);
 	if (r)
 		return r;
+	/* Pacemaker demotes after a refused restart, and this result replaces the refusal in its history. */
 	if (state == ROLE_ABSENT && recorded_role(call) == ROLE_ABSENT)
-		return OCF_NOT_RUNNING;
+		return readiness_admit_restart(call) ?: OCF_NOT_RUNNING;
 	call->fault = FAULT_INIT;
 	if (call->config && config != call->config) {
 		config = call->config;
