@@ -14,19 +14,16 @@
 #define CHECK_TIMEOUT_VARIABLE "OCF_RESKEY_CRM_meta_timeout=30000"
 #define ROLE_VARIABLE "OCF_RESKEY_CRM_meta_role="
 #define CHECK_OUTPUT_MAX 65536
-#define SLOT_COUNT 8
-#define SLOT_HELD_MAX_MS                                                                           \
-	500 /* a check that takes longer is waiting, and must not delay the others */
+/* A check that takes longer is waiting, and must not delay the others. */
+#define SLOT_HELD_MAX_MS 500
 #define SLOT_RETRY_MS 10
-
-/* One event can start the checks of all resources. Each takes a slot while it runs. */
-static const struct agent_check *slots[SLOT_COUNT];
 
 static bool take_slot(const struct agent_check *check)
 {
+	const struct agent_check **slots = check->slots->holders;
 	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
 
-	for (size_t i = 0; i < SLOT_COUNT; i++)
+	for (size_t i = 0; i < CHECK_SLOT_COUNT; i++)
 		if (!slots[i] || now_ms - slots[i]->started_ms >= SLOT_HELD_MAX_MS) {
 			slots[i] = check;
 			return true;
@@ -36,9 +33,9 @@ static bool take_slot(const struct agent_check *check)
 
 static void free_slot(const struct agent_check *check)
 {
-	for (size_t i = 0; i < SLOT_COUNT; i++)
-		if (slots[i] == check)
-			slots[i] = NULL;
+	for (size_t i = 0; i < CHECK_SLOT_COUNT; i++)
+		if (check->slots->holders[i] == check)
+			check->slots->holders[i] = NULL;
 }
 
 /* A check that cannot run proves no problem on a serving node, and no readiness on another. */

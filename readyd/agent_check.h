@@ -18,7 +18,15 @@ enum known_role {
 };
 
 /* The owner sets the first five members, and keeps the first three current. */
+#define CHECK_SLOT_COUNT 8
+
+/* One event can start the checks of all resources. Each takes a slot while it runs. */
+struct check_slots {
+	const struct agent_check *holders[CHECK_SLOT_COUNT];
+};
+
 struct agent_check {
+	struct check_slots *slots;
 	const struct survey_resource *resource;
 	const char *argument; /* of READINESS_ACTION; may be NULL */
 	enum known_role role;

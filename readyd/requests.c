@@ -68,12 +68,28 @@ static bool may_have_successor(const struct watched_resource *resource)
 	return false;
 }
 
+/* If the fault has ended meanwhile, a move would only disturb more resources. A flapping link gets that chance once. */
+static bool stays_after_fault(struct watched_resource *resource)
+{
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+
+	WATCH_EACH_MEMBER(member, resource) {
+		if (resource_report_is_suspect(&member->report))
+			return false;
+	}
+	if (resource->stayed_ms && now_ms - resource->stayed_ms < HOLD_MAX_MS)
+		return false;
+	resource->stayed_ms = now_ms;
+	return true;
+}
+
 /* Unless a failed start is fatal, Pacemaker would repeat it on this node, which only a hard error prevents. */
 static void answer_restart(struct control_request *request, struct watched_resource *resource)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (resource->awaits_restart && !may_have_successor(resource))
+	if (resource->awaits_restart &&
+	    (!may_have_successor(resource) || stays_after_fault(resource)))
 		resource->departure_ms = 0;
 	resource->awaits_restart = false;
 	if (resource->departure_ms)

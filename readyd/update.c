@@ -78,8 +78,10 @@ static void add_resource(struct watch *watch, const struct survey_resource *fact
 
 	resource->watch = watch;
 	resource->facts = facts;
-	resource->check =
-		(struct agent_check){.resource = facts, .on_findings = update_soon, .data = watch};
+	resource->check = (struct agent_check){.slots = &watch->check_slots,
+					       .resource = facts,
+					       .on_findings = update_soon,
+					       .data = watch};
 	(void)STR_CONCAT(resource->report.id, facts->id);
 	if (facts->agent)
 		agent_check_start(&resource->check, watch->loop);

@@ -47,6 +47,7 @@ struct watched_resource {
 	long long departure_ms;
 	char departure_reason[FAULT_REASON_MAX];
 	bool awaits_restart;
+	long long stayed_ms; /* when a fault last ended before that restart */
 	bool awaits_stop; /* the failure has been reported, and Pacemaker has not yet acted on it */
 	long long suspect_since_ms;	    /* while it serves with a problem or a doubt */
 	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready */
@@ -62,6 +63,7 @@ struct watch {
 	struct exchange *exchange; /* likewise */
 	struct surveyor *surveyor;
 	struct command_queue commands;
+	struct check_slots check_slots;
 	struct loop_timer update_timer;
 
 	struct survey survey;
