@@ -17,7 +17,7 @@ enum known_role {
 	ROLE_IS_SERVING,
 };
 
-/* The owner sets the first five members, and keeps the first three current. */
+/* The owner sets the first six members, and keeps the first three current. */
 #define CHECK_SLOT_COUNT 8
 
 /* One event can start the checks of all resources. Each takes a slot while it runs. */
@@ -26,12 +26,12 @@ struct check_slots {
 };
 
 struct agent_check {
-	struct check_slots *slots;
 	const struct survey_resource *resource;
 	const char *argument; /* of READINESS_ACTION; may be NULL */
 	enum known_role role;
 	void (*on_findings)(void *data);
 	void *data;
+	struct check_slots *slots;
 
 	struct readiness_findings findings;
 	long long
