@@ -434,6 +434,8 @@ static void target_advance_position(struct sync_target *t)
 	for (size_t i = 0; !overdue && i < t->overdue_paths.count; i++)
 		overdue = changes_find(&t->deferred_paths, t->overdue_paths.items[i].path);
 	t->compared = t->compared || !changes_has_any(&t->deferred_paths) ||
+		      (!t->deferred_paths.needs_full_sync &&
+		       t->deferred_paths.count <= t->last_result.deletions_awaiting_files) ||
 		      (t->full_pass_overdue && !overdue);
 	overdue = overdue || t->path_failure_passes;
 	if (overdue && !t->pass_options.full_pass)
