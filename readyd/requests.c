@@ -84,6 +84,12 @@ static bool stays_after_fault(struct watched_resource *resource)
 }
 
 /* Unless a failed start is fatal, Pacemaker would repeat it on this node, which only a hard error prevents. */
+static const char *refusal_of_start(const struct watch *watch)
+{
+	return watch->survey.start_failure_is_fatal ? READINESS_ANSWER_FAILURE :
+						      READINESS_ANSWER_HARD_FAILURE;
+}
+
 static void answer_restart(struct control_request *request, struct watched_resource *resource)
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
@@ -93,10 +99,7 @@ static void answer_restart(struct control_request *request, struct watched_resou
 		resource->departure_ms = 0;
 	resource->awaits_restart = false;
 	if (resource->departure_ms)
-		buf_addf(&answer, "%s%s",
-			 resource->watch->survey.start_failure_is_fatal ?
-				 READINESS_ANSWER_FAILURE :
-				 READINESS_ANSWER_HARD_FAILURE,
+		buf_addf(&answer, "%s%s", refusal_of_start(resource->watch),
 			 resource->departure_reason);
 	control_send_answer(request, 0, answer.data);
 }
@@ -120,7 +123,8 @@ static bool answer_start(const struct pending_request *pending, struct watched_r
 	if (admission == ADMISSION_NEEDS_PLACEMENT && !is_overdue)
 		return false;
 	if (admission == ADMISSION_REFUSED && resource->readiness.level)
-		buf_addf(&answer, READINESS_ANSWER_FAILURE "%s", resource->readiness.reason);
+		buf_addf(&answer, "%s%s", refusal_of_start(resource->watch),
+			 resource->readiness.reason);
 	resource->is_starting = false;
 	control_send_answer(pending->request, 0, answer.data);
 	return true;

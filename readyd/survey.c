@@ -184,8 +184,7 @@ static void read_history(const xmlNode *history, bool promotable, struct instanc
 		if (!strstr(id, "_last_failure_") || !facts->failures.has_failed)
 			continue;
 		facts->failures.is_hard_error = code >= OCF_ERR_ARGS && code <= OCF_ERR_CONFIGURED;
-		facts->failures.is_excluded |= facts->failures.is_hard_error &&
-					       facts->failures.has_given_way;
+		facts->failures.is_excluded |= facts->failures.is_hard_error;
 		facts->failures.order += (long long)(strtoul(transition ?: "", NULL, 10) %
 						     TRANSITIONS_PER_SECOND_MAX);
 	}

@@ -195,8 +195,8 @@ int readiness_admit(struct call *call)
 	if (is_refused && !advice.is_watched && call_local_node_name())
 		publish(call, &readiness);
 	if (is_refused)
-		return fault_set(&call->fault, FAULT_GENERIC, -EHOSTDOWN, "%s",
-				 has_problem ? readiness.reason : advice.problem);
+		return fault_set(&call->fault, advice.is_hard_failure ? FAULT_ARGS : FAULT_GENERIC,
+				 -EHOSTDOWN, "%s", has_problem ? readiness.reason : advice.problem);
 	(void)record_set(&call->run_record, RECORD_KEY_PROBLEM_ACCEPTED,
 			 has_problem && !advice.is_watched && call_local_node_name() ? "?" : NULL);
 	(void)record_set(&call->run_record, RECORD_KEY_PROBLEM_SINCE, NULL);
