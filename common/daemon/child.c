@@ -14,10 +14,13 @@
 #include <unistd.h>
 
 #include "base/buf.h"
+#include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/handover.h"
 #include "daemon/loop.h"
 #include "host/launch.h"
+
+#define GROUP_EXIT_POLL_INTERVAL_MS 1
 
 enum child_stream {
 	CHILD_STDIN,
@@ -290,6 +293,15 @@ void child_terminate_async(struct child *child)
 	loop_timer_set(&child->timeout_timer, CHILD_TERM_GRACE_MS);
 }
 
+/* The wait is limited, because a process that is blocked on a failed disk would stop the event loop. */
+static void await_group_exit(pid_t group)
+{
+	const struct deadline deadline = deadline_in(CHILD_TERM_GRACE_MS);
+
+	while (kill(-group, 0) == 0 && !deadline_passed(&deadline))
+		(void)poll(NULL, 0, GROUP_EXIT_POLL_INTERVAL_MS);
+}
+
 void child_kill(struct child **child)
 {
 	struct child *self = TAKE_PTR(*child);
@@ -299,6 +311,7 @@ void child_kill(struct child **child)
 	if (self->pid) { /* 0 if it could not be launched */
 		(void)kill(-self->pid, SIGKILL);
 		(void)TEMP_FAILURE_RETRY(waitpid(self->pid, NULL, 0));
+		await_group_exit(self->pid);
 	}
 	child_free(self);
 }

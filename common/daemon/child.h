@@ -85,8 +85,8 @@ int child_adopt_after_reexec(struct loop *loop, const struct child_ops *ops, voi
 void child_terminate_async(struct child *child);
 
 /*
- * Kills the child's process group and waits for the child, without any further callback. Sets
- * *child to NULL.
+ * Kills the child's process group, without any further callback, and sets *child to NULL. Waits for the child, and up to
+ * CHILD_TERM_GRACE_MS for the rest of the group, so that a filesystem that they used can be unmounted.
  */
 void child_kill(struct child **child);
 

@@ -6,6 +6,8 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -35,7 +37,7 @@ static void output(bool errors, const char *bytes, size_t length, void *data)
 	struct scene *scene = data;
 
 	buf_add(&scene->said[errors], bytes, length);
-	if (!strcmp(scene->said[errors].data, "deaf\n"))
+	if (strstr(scene->said[errors].data, "ready\n"))
 		loop_stop(scene->loop);
 }
 
@@ -170,7 +172,7 @@ static void test_timeout_terminates_child(void **state)
 	loop_run(scene.loop);
 	assert_true(scene.late);
 	assert_true(WIFSIGNALED(scene.status) && WTERMSIG(scene.status) == SIGTERM);
-	begin(&scene, "trap '' TERM; echo deaf; while :; do sleep 60; done", 0, NULL);
+	begin(&scene, "trap '' TERM; echo ready; while :; do sleep 60; done", 0, NULL);
 	loop_run(scene.loop);
 	child_terminate_async(scene.child);
 	loop_run(scene.loop);
@@ -189,6 +191,45 @@ static void test_killing_async_child_skips_completion_callback(void **state)
 	child_kill(&scene.child);
 	assert_null(scene.child);
 	assert_int_equal(scene.done, 0);
+	close_scene(&scene);
+}
+
+/* A process keeps its working directory, and with it the filesystem, until it has freed its memory. */
+static void test_killing_async_child_waits_for_its_descendants(void **state)
+{
+	struct scene scene;
+	char cwd[64];
+
+	open_scene(&scene);
+	begin(&scene,
+	      "sh -c 'echo $$ >&2; exec dd if=/dev/zero bs=64M count=1' |"
+	      "{ head -c 1 >/dev/null; echo ready >&2; sleep 60; }",
+	      0, NULL);
+	loop_run(scene.loop);
+	(void)snprintf(cwd, sizeof(cwd), "/proc/%ld/cwd", strtol(scene.said[1].data, NULL, 10));
+	assert_int_equal(access(cwd, F_OK), 0);
+	child_kill(&scene.child);
+	assert_int_equal(access(cwd, F_OK), -1);
+	close_scene(&scene);
+}
+
+/* A member of the group that nobody reaps stands for one that is blocked in the kernel. */
+static void test_killing_async_child_gives_up_on_a_process_that_remains(void **state)
+{
+	struct scene scene;
+	pid_t member;
+	int status;
+
+	open_scene(&scene);
+	begin(&scene, "exec sleep 60", 0, NULL);
+	member = fork();
+	assert_true(member >= 0);
+	if (!member)
+		_exit(pause());
+	assert_int_equal(setpgid(member, child_pid(scene.child)), 0);
+	child_kill(&scene.child);
+	assert_int_equal(waitpid(member, &status, 0), member);
+	assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
 	close_scene(&scene);
 }
 
@@ -244,6 +285,8 @@ int main(void)
 		cmocka_unit_test(test_async_child_receives_input_larger_than_pipe),
 		cmocka_unit_test(test_timeout_terminates_child),
 		cmocka_unit_test(test_killing_async_child_skips_completion_callback),
+		cmocka_unit_test(test_killing_async_child_waits_for_its_descendants),
+		cmocka_unit_test(test_killing_async_child_gives_up_on_a_process_that_remains),
 		cmocka_unit_test(test_async_child_start_fails_for_missing_program),
 		cmocka_unit_test(test_child_dies_with_parent),
 	};
