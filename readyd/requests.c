@@ -41,13 +41,13 @@ static bool is_leaving(const struct watched_resource *resource)
 static void answer_monitor(const struct pending_request *pending, struct watched_resource *resource)
 {
 	/* A monitor that has failed keeps failing, until Pacemaker stops the resource. */
-	const bool has_failed = resource->departure_ms && !resource->awaits_stop;
+	const bool has_failed = resource->departure > DEPARTURE_AWAITS_STOP;
 	const bool fails = (resource->fails_monitor || has_failed) &&
 			   !strcmp(pending->argument, READINESS_ARGUMENT_SERVING);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
 	if (fails && resource->facts->may_report_failure) {
-		steps_start_departure(resource);
+		steps_start_departure(resource, DEPARTURE_FINAL);
 		buf_addf(&answer, READINESS_ANSWER_HARD_FAILURE "%s", resource->departure_reason);
 	} else if (fails) {
 		buf_addf(&answer, READINESS_ANSWER_FAILURE "%s", resource->departure_reason);
@@ -94,11 +94,12 @@ static void answer_restart(struct control_request *request, struct watched_resou
 {
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (resource->awaits_restart &&
-	    (!may_have_successor(resource) || stays_after_fault(resource)))
-		resource->departure_ms = 0;
-	resource->awaits_restart = false;
-	if (resource->departure_ms)
+	if (watch_departure_is_revocable(resource)) {
+		const bool stays = !may_have_successor(resource) || stays_after_fault(resource);
+
+		resource->departure = stays ? DEPARTURE_NONE : DEPARTURE_FINAL;
+	}
+	if (resource->departure == DEPARTURE_FINAL)
 		buf_addf(&answer, "%s%s", refusal_of_start(resource->watch),
 			 resource->departure_reason);
 	control_send_answer(request, 0, answer.data);
@@ -233,6 +234,7 @@ static bool try_to_answer(struct watch *watch, const struct pending_request *pen
 static void start_work(struct watch *watch, const struct pending_request *pending)
 {
 	struct watched_resource *resource = watch_find(watch, pending->resource);
+	const bool has_failed = !strcmp(pending->argument, READINESS_ARGUMENT_FAILED);
 
 	if (!resource || has_verb(pending, READINESS_REQUEST_PROBED) ||
 	    has_verb(pending, READINESS_REQUEST_ADMIT))
@@ -242,8 +244,8 @@ static void start_work(struct watch *watch, const struct pending_request *pendin
 		return;
 	/* A probe follows each cleanup. */
 	if (has_verb(pending, READINESS_REQUEST_PROBED))
-		resource->departure_ms = 0;
-	if (!strcmp(pending->argument, READINESS_ARGUMENT_FAILED) && !resource->departure_ms)
+		resource->departure = DEPARTURE_NONE;
+	if (has_failed && resource->departure == DEPARTURE_NONE)
 		resource->action_failed_ms = pending->received_ms;
 	if (has_verb(pending, READINESS_REQUEST_RELEASED))
 		evidence_ask(resource);
@@ -255,7 +257,8 @@ static void start_work(struct watch *watch, const struct pending_request *pendin
 	     resource->check.role == ROLE_IS_STOPPED)) {
 		agent_check_request(&resource->check, 0);
 		watch->change_count++;
-		resource->awaits_stop &= !strcmp(pending->argument, READINESS_ARGUMENT_FAILED);
+		if (!has_failed && resource->departure == DEPARTURE_AWAITS_STOP)
+			resource->departure = DEPARTURE_AWAITS_RESTART;
 		resource->check.role = ROLE_IS_UNKNOWN;
 		watch_notice_change(resource);
 	}

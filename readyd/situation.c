@@ -30,7 +30,7 @@ static void describe_group(const struct watched_resource *resource, struct situa
 				    member->check.findings.grace_ms - PATH_SILENT_AFTER_MS);
 		for (size_t i = 0; i < member->report.path_count; i++)
 			situation->has_doubted_path |= member->report.paths[i].is_in_doubt;
-		is_leaving |= member->departure_ms != 0;
+		is_leaving |= member->departure != DEPARTURE_NONE;
 		if (!speaker && is_suspect_and_serving(member))
 			speaker = member;
 	}
@@ -129,7 +129,7 @@ struct situation situation_of(const struct watched_resource *resource, struct ot
 		.is_missing_clone_instance = facts->is_clone &&
 					     instance_is_idle(local_facts(resource)),
 		.is_idle = instance_is_idle(local_facts(resource)),
-		.is_leaving = resource->departure_ms,
+		.is_leaving = resource->departure != DEPARTURE_NONE,
 		.cleanup_effect = local_facts(resource)->cleanup_effect,
 		.turn_ms = facts->turn_ms,
 		.parameters_hash = facts->environment.hash,

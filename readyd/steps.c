@@ -94,11 +94,11 @@ static void set_marker(struct watched_resource *resource, bool exists)
 		(void)unlink(path);
 }
 
-void steps_start_departure(struct watched_resource *resource)
+void steps_start_departure(struct watched_resource *resource, enum departure_stage stage)
 {
 	set_marker(resource, true);
 	resource->needs_placement = resource->fails_monitor = false;
-	resource->awaits_stop = resource->awaits_restart = false;
+	resource->departure = stage;
 	resource->watch->changed_ms = resource->gave_way_ms = resource->departure_ms =
 		clock_ms(CLOCK_MONOTONIC);
 }
@@ -108,7 +108,7 @@ static size_t count_pending_reports(const struct watch *watch)
 	size_t count = 0;
 
 	WATCH_EACH_RESOURCE(resource, watch)
-		count += resource->departure_ms && resource->awaits_stop;
+		count += resource->departure == DEPARTURE_AWAITS_STOP;
 	return count;
 }
 
@@ -131,8 +131,7 @@ static void give_way(struct watched_resource *resource, size_t successor)
 		clear_failures(member, successor, false, id);
 	if (count_pending_reports(watch) >= PENDING_REPORTS_MAX)
 		return;
-	steps_start_departure(resource);
-	resource->awaits_stop = resource->awaits_restart = true;
+	steps_start_departure(resource, DEPARTURE_AWAITS_STOP);
 	command_queue_add(&watch->commands, id, pacemaker_cmd_fail_resource(id, watch->node));
 }
 
@@ -281,12 +280,12 @@ static void update_suspicion(struct watched_resource *resource)
 static void update_departure(struct watched_resource *resource)
 {
 	const struct instance_facts *facts = local_facts(resource);
-	const bool report_is_lost = resource->awaits_stop && facts->is_serving &&
-				    resource->watch->survey_ms >=
-					    resource->departure_ms + FAILURE_RECORDED_MS;
+	const bool report_is_lost =
+		resource->departure == DEPARTURE_AWAITS_STOP && facts->is_serving &&
+		resource->watch->survey_ms >= resource->departure_ms + FAILURE_RECORDED_MS;
 
 	if (survey_is_current(resource) && (instance_is_idle(facts) || report_is_lost))
-		resource->departure_ms = 0;
+		resource->departure = DEPARTURE_NONE;
 }
 
 void steps_decide(struct watched_resource *resource)
@@ -318,7 +317,8 @@ void steps_decide(struct watched_resource *resource)
 
 static void update_marker(struct watched_resource *resource)
 {
-	const bool has_failed = local_facts(resource)->has_fail_count || resource->departure_ms;
+	const bool has_failed = local_facts(resource)->has_fail_count ||
+				resource->departure != DEPARTURE_NONE;
 	const long long left_ms =
 		resource->changed_ms + MARKER_LINGER_MS - clock_ms(CLOCK_MONOTONIC);
 

@@ -8,7 +8,7 @@
 void steps_decide(struct watched_resource *resource);
 
 /* Notes that Pacemaker is about to learn of the failure by which this node gives way. A restart is then refused. */
-void steps_start_departure(struct watched_resource *resource);
+void steps_start_departure(struct watched_resource *resource, enum departure_stage stage);
 
 /* Makes RESOURCE-unready and the failure marker (ocf/call.h) match the facts. */
 void steps_publish(struct watched_resource *resource);

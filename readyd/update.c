@@ -27,8 +27,8 @@ static long long poll_interval_ms(const struct watched_resource *resource)
 {
 	if (resource->needs_cleanup_effect && instance_is_idle(local_facts(resource)))
 		return HOLD_POLL_INTERVAL_MS;
-	if (resource->needs_placement || resource->needs_cleanup_effect || resource->departure_ms ||
-	    resource->facts->is_stranded ||
+	if (resource->needs_placement || resource->needs_cleanup_effect ||
+	    resource->departure != DEPARTURE_NONE || resource->facts->is_stranded ||
 	    (local_facts(resource)->failures.has_given_way &&
 	     resource->readiness.level != READINESS_UNABLE) ||
 	    (resource->readiness.level == READINESS_ISOLATED &&
@@ -126,7 +126,7 @@ static void on_survey(struct survey *survey, long long started_ms, void *data)
 
 static bool departure_is_slow(const struct watched_resource *resource)
 {
-	return resource->departure_ms && resource->awaits_restart &&
+	return watch_departure_is_revocable(resource) &&
 	       clock_ms(CLOCK_MONOTONIC) - resource->departure_ms >= SLOW_DEPARTURE_MS;
 }
 
@@ -140,7 +140,7 @@ static void prepare_survey(struct survey_request *request, void *data)
 	WATCH_EACH_RESOURCE(resource, watch) {
 		const char *id = resource->facts->id;
 
-		request->needs_schedule |= resource->departure_ms != 0;
+		request->needs_schedule |= resource->departure != DEPARTURE_NONE;
 		if (resource->needs_placement || resource->is_starting ||
 		    departure_is_slow(resource))
 			ARRAY_PUSH(request->leaving, request->leaving_count, xstrdup(id));

@@ -44,6 +44,12 @@ void watch_notice_change(struct watched_resource *resource)
 	surveyor_notice_activity(resource->watch->surveyor);
 }
 
+bool watch_departure_is_revocable(const struct watched_resource *resource)
+{
+	return resource->departure == DEPARTURE_AWAITS_STOP ||
+	       resource->departure == DEPARTURE_AWAITS_RESTART;
+}
+
 bool watch_is_other_member(const struct watch *watch, size_t node)
 {
 	const struct survey_node *facts = &watch->survey.nodes[node];

@@ -19,6 +19,14 @@
 #include "readyd/network.h"
 #include "readyd/surveyor.h"
 
+/* The stages of giving way, in order. A start is refused in all but the first. */
+enum departure_stage {
+	DEPARTURE_NONE,
+	DEPARTURE_AWAITS_STOP,	  /* a failure is reported, and Pacemaker has not yet acted on it */
+	DEPARTURE_AWAITS_RESTART, /* the node can still stay, by allowing that start */
+	DEPARTURE_FINAL, /* an action has failed; lasts until Pacemaker has given up this node */
+};
+
 struct watched_resource {
 	struct watch *watch;
 	const struct survey_resource *facts; /* in the current survey */
@@ -43,12 +51,10 @@ struct watched_resource {
 	bool is_starting;      /* and its admission is being decided */
 	long long changed_ms;  /* by a command or an action; earlier surveys are outdated */
 	long long gave_way_ms; /* until the handover has ended */
-	/* From the report of a failure until Pacemaker has given up this node, a start is refused for that reason. */
-	long long departure_ms;
+	enum departure_stage departure;
+	long long departure_ms; /* when the latest departure began */
 	char departure_reason[FAULT_REASON_MAX];
-	bool awaits_restart;
-	long long stayed_ms; /* when a fault last ended before that restart */
-	bool awaits_stop; /* the failure has been reported, and Pacemaker has not yet acted on it */
+	long long stayed_ms;		    /* when a departure last ended with its fault */
 	long long suspect_since_ms;	    /* while it serves with a problem or a doubt */
 	char published[READINESS_TEXT_MAX]; /* the value of RESOURCE-unready */
 	long long published_ms;
@@ -103,6 +109,9 @@ bool watch_is_other_member(const struct watch *watch, size_t node);
 
 /* Returns whether another node is online, but its daemon does not report. */
 bool watch_misses_daemon(const struct watch *watch);
+
+/* Returns whether the node has reported a failure, and has not yet refused the restart. */
+bool watch_departure_is_revocable(const struct watched_resource *resource);
 
 /* Notes that something has changed the resource in Pacemaker, and has that surveyed. */
 void watch_notice_change(struct watched_resource *resource);
