@@ -3,15 +3,14 @@
 #include "readyd/forecast.h"
 
 #include <stdint.h>
+#include <stdio.h>
 
 #include "base/line.h"
 #include "base/text.h"
 #include "cib/scenario.h"
 #include "cib/takeover.h"
 #include "command/memory.h"
-
-#define READY_PROMOTION_SCORE                                                                      \
-	"5" /* of an unpromoted instance, in all agents with a readiness check */
+#include "ocf/role.h"
 
 struct forecast {
 	const struct cib *cib;
@@ -97,7 +96,9 @@ static void imitate_cleanups(const struct forecast *f, struct cleanup_batch batc
 			     struct scenario *scenario)
 {
 	const char *node = f->survey->nodes[batch.node].name;
+	char ready_score[16];
 
+	(void)snprintf(ready_score, sizeof(ready_score), "%d", ROLE_SCORE_UNPROMOTED);
 	EACH_RESOURCE(resource, f->survey)
 	{
 		char unready[ATTRIBUTE_NAME_MAX], score[ATTRIBUTE_NAME_MAX];
@@ -109,7 +110,7 @@ static void imitate_cleanups(const struct forecast *f, struct cleanup_batch batc
 			continue;
 		scenario_clear_failures(scenario, resource->id, node);
 		if (batch.is_idle && cib_find_primitive(f->cib, resource->id)->promotable)
-			scenario_set_node_attr(scenario, node, score, READY_PROMOTION_SCORE);
+			scenario_set_node_attr(scenario, node, score, ready_score);
 	}
 }
 

@@ -45,8 +45,6 @@
  * Promotion scores. The bonus of a preferred director exceeds any usual stickiness or location
  * preference. It is finite, so a ban still applies.
  */
-#define IPVS_SCORE_ACTIVE 10
-#define IPVS_SCORE_STANDBY 5
 #define IPVS_SCORE_UNREADY_STANDBY 1
 #define IPVS_SCORE_PREFERRED_BONUS 100000
 
@@ -448,10 +446,11 @@ static int score_without_bonus(struct call *call, enum role_state state)
 	struct ipvs_paths paths;
 
 	if (role_is_serving(state))
-		return IPVS_SCORE_ACTIVE;
+		return ROLE_SCORE_PROMOTED;
 	if (!ipvs_make_paths(call, &paths))
 		readiness_of_standby(call, paths.daemon_ctl.socket_path, &readiness);
-	return readiness.level == READINESS_READY ? IPVS_SCORE_STANDBY : IPVS_SCORE_UNREADY_STANDBY;
+	return readiness.level == READINESS_READY ? ROLE_SCORE_UNPROMOTED :
+						    IPVS_SCORE_UNREADY_STANDBY;
 }
 
 /* A daemon that does not answer, or is of an earlier release, earns no bonus. */

@@ -45,8 +45,6 @@
 
 #define CONFLICT_PROBE_CHECK_LEVEL 10 /* OCF_CHECK_LEVEL that enables the conflict probe */
 
-#define PROMOTION_SCORE_ACTIVE 10
-#define PROMOTION_SCORE_STANDBY 5
 #define PROMOTION_SCORE_LAST_RESORT 1
 #define PROMOTION_SCORE_NEVER (-1000000) /* -INFINITY */
 
@@ -444,9 +442,9 @@ static int vip_announce_or_save_routes(struct call *call, const void *config,
 }
 
 /*
- * Returns the promotion score: 10 for an active instance, so that it stays promoted; 5 if the node is ready;
- * otherwise 1, because it may be ready again before the next monitor. An instance that has failed gets
- * -INFINITY until a promotion can succeed, so that no constraint makes Pacemaker retry it.
+ * Returns the promotion score. A node that is not ready remains the last resort, because it may be ready again before
+ * the next monitor. An instance that has failed gets -INFINITY until a promotion can succeed, so that no constraint
+ * makes Pacemaker retry it.
  */
 static int vip_promotion_score(struct call *call, const void *config, enum role_state state)
 {
@@ -454,10 +452,10 @@ static int vip_promotion_score(struct call *call, const void *config, enum role_
 	enum readiness_level level;
 
 	if (role_is_serving(state))
-		return PROMOTION_SCORE_ACTIVE;
+		return ROLE_SCORE_PROMOTED;
 	level = vip_idle_readiness_level(call, config);
 	if (level == READINESS_READY)
-		return PROMOTION_SCORE_STANDBY;
+		return ROLE_SCORE_UNPROMOTED;
 	return level == READINESS_UNABLE && failed ? PROMOTION_SCORE_NEVER :
 						     PROMOTION_SCORE_LAST_RESORT;
 }

@@ -21,8 +21,6 @@
 #include "ocf/rejected_params.h"
 #include "ocf/start_gate.h"
 
-#define ROLE_SCORE_PROMOTED 10
-#define ROLE_SCORE_UNPROMOTED 5
 #define ROLE_ATTRIBUTE_NAME_MAX 300
 #define DEFERRAL_ENDED INT_MAX	     /* not an exit code */
 #define DEFERRAL_LOCK_TIMEOUT_MS 100 /* the waiter holds the lock briefly to store a reason */

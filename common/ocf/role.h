@@ -28,6 +28,10 @@ struct call;
 struct fault;
 struct readiness;
 
+/* The promotion scores of an active instance, so that it stays promoted, and of a standby that is ready. */
+#define ROLE_SCORE_PROMOTED 10
+#define ROLE_SCORE_UNPROMOTED 5
+
 enum role_state {
 	ROLE_ABSENT,	       /* not running */
 	ROLE_STANDBY,	       /* ready to be promoted */
@@ -121,7 +125,7 @@ struct role_ops {
 	 */
 	bool unpromoted_visible_on_host;
 
-	/* Returns the promotion score in any state but ABSENT. If NULL: 10 when active, else 5. */
+	/* Returns the promotion score in any state but ABSENT. If NULL, ROLE_SCORE_* apply. */
 	int (*promotion_score)(struct call *call, const void *config, enum role_state state);
 
 	/*
