@@ -22,7 +22,7 @@ struct forecast {
 		*baseline; /* the next transition, if the daemon does nothing */
 };
 
-#define EACH_RESOURCE(resource, survey)                                                            \
+#define SURVEY_EACH_RESOURCE(resource, survey)                                                     \
 	for (struct survey_resource * (resource) = (survey)->resources;                            \
 	     (resource) && (resource) < (survey)->resources + (survey)->resource_count;            \
 	     (resource)++)
@@ -37,10 +37,10 @@ static bool has_any_fail_count(const struct survey *survey, const struct survey_
 
 static bool needs_scheduler(const struct survey_request *request, const struct survey *survey)
 {
-	EACH_RESOURCE(resource, survey)
-	if (request->covers_other_nodes ? has_any_fail_count(survey, resource) :
-					  resource->instances[survey->local].has_fail_count)
-		return true;
+	SURVEY_EACH_RESOURCE(resource, survey)
+		if (request->covers_other_nodes ? has_any_fail_count(survey, resource) :
+						  resource->instances[survey->local].has_fail_count)
+			return true;
 	return request->needs_schedule || request->leaving_count;
 }
 
@@ -53,8 +53,7 @@ static bool is_meant_to_serve(const struct cib *cib, const struct cib_primitive 
 /* The scheduler tells a resource that is moving from one that will stay stopped. */
 static void read_baseline(const struct forecast *f)
 {
-	EACH_RESOURCE(resource, f->survey)
-	{
+	SURVEY_EACH_RESOURCE(resource, f->survey) {
 		const struct cib_primitive *primitive = cib_find_primitive(f->cib, resource->id);
 
 		resource->is_stranded =
@@ -99,8 +98,7 @@ static void imitate_cleanups(const struct forecast *f, struct cleanup_batch batc
 	char ready_score[16];
 
 	(void)snprintf(ready_score, sizeof(ready_score), "%d", ROLE_SCORE_UNPROMOTED);
-	EACH_RESOURCE(resource, f->survey)
-	{
+	SURVEY_EACH_RESOURCE(resource, f->survey) {
 		char unready[ATTRIBUTE_NAME_MAX], score[ATTRIBUTE_NAME_MAX];
 
 		(void)STR_CONCAT(unready, resource->id, UNREADY_ATTRIBUTE_SUFFIX);
@@ -121,8 +119,7 @@ static enum cleanup_effect effect_of(const struct forecast *f, struct cleanup_ba
 
 	if (schedule_serves_more(schedule, f->baseline, f->cib))
 		return CLEANUP_IS_SAFE;
-	EACH_RESOURCE(resource, f->survey)
-	{
+	SURVEY_EACH_RESOURCE(resource, f->survey) {
 		const struct cib_primitive *primitive = cib_find_primitive(f->cib, resource->id);
 		const bool promoted = primitive->promotable;
 
@@ -143,8 +140,8 @@ static int simulate_cleanups(const struct forecast *f, struct cleanup_batch batc
 	bool is_empty = true;
 	int r;
 
-	EACH_RESOURCE(resource, f->survey)
-	is_empty &= !is_in_batch(f, batch, resource);
+	SURVEY_EACH_RESOURCE(resource, f->survey)
+		is_empty &= !is_in_batch(f, batch, resource);
 	if (is_empty)
 		return 0;
 	scenario = scenario_make(f->cib);
@@ -153,9 +150,9 @@ static int simulate_cleanups(const struct forecast *f, struct cleanup_batch batc
 	if (r)
 		return r;
 	effect = effect_of(f, batch, &schedule);
-	EACH_RESOURCE(resource, f->survey)
-	if (is_in_batch(f, batch, resource))
-		resource->instances[batch.node].cleanup_effect = effect;
+	SURVEY_EACH_RESOURCE(resource, f->survey)
+		if (is_in_batch(f, batch, resource))
+			resource->instances[batch.node].cleanup_effect = effect;
 	return 0;
 }
 
@@ -164,13 +161,14 @@ static int simulate_cleanups(const struct forecast *f, struct cleanup_batch batc
 /* A node that gives way first clears the failures of the whole group on its successor. */
 static void forget_failures_elsewhere(const struct forecast *f, const char *group)
 {
-	struct scenario in_place = {.original = f->cib, .document = f->cib->document};
+	struct scenario in_place = scenario_in_place(f->cib);
 
-	EACH_RESOURCE(member, f->survey)
-	for (size_t i = 0; i < f->survey->node_count; i++)
-		if (i != f->survey->local && !strcmp(member->group, group) &&
-		    member->instances[i].failures.has_failed)
-			scenario_clear_failures(&in_place, member->id, f->survey->nodes[i].name);
+	SURVEY_EACH_RESOURCE(member, f->survey)
+		for (size_t i = 0; i < f->survey->node_count; i++)
+			if (i != f->survey->local && !strcmp(member->group, group) &&
+			    member->instances[i].failures.has_failed)
+				scenario_clear_failures(&in_place, member->id,
+							f->survey->nodes[i].name);
 }
 
 /* A resource that Pacemaker is taking off this node anyway must not be disturbed on its way. */

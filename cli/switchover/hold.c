@@ -12,7 +12,7 @@
 const struct cib_primitive *hold_imitate_end(const struct move *move)
 {
 	const struct cib *cib = &move->before->cib;
-	struct scenario in_place = {.original = cib, .document = cib->document};
+	struct scenario in_place = scenario_in_place(cib);
 
 	CIB_EACH_PRIMITIVE(primitive, cib) {
 		/* A stopped instance of a clone has no promotion score, so its move cannot be predicted. */

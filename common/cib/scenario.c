@@ -16,6 +16,11 @@ struct scenario scenario_make(const struct cib *cib)
 				 .document = exit_if_alloc_failed(xmlCopyDoc(cib->document, 1))};
 }
 
+struct scenario scenario_in_place(const struct cib *cib)
+{
+	return (struct scenario){.original = cib, .document = cib->document};
+}
+
 void scenario_release(struct scenario *scenario)
 {
 	xml_release(&scenario->document);

@@ -16,6 +16,9 @@ void scenario_release(struct scenario *scenario);
 
 #define AUTO_SCENARIO CLEANUP(scenario_release)
 
+/* Returns a scenario that changes the CIB's own document, and so every later copy. It must not be released. */
+struct scenario scenario_in_place(const struct cib *cib);
+
 /* Keeps the primitive, or its promoted role if it has one, off the node. */
 void scenario_ban(struct scenario *scenario, const struct cib_primitive *primitive,
 		  const char *node);

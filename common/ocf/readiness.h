@@ -3,10 +3,12 @@
  * The agent's part of readiness (ocf/readiness_report.h): it checks this node, and leaves the comparison with the
  * other nodes to quorate-readyd (ocf/readiness_client.h).
  *
- * While that daemon watches a resource, a problem is only a warning in a monitor, and a start is refused only if
- * it could not succeed, or a better node could take the resource. Without it, the nodes are tried in turn: a new problem fails the monitor and the restart that follows,
- * and the next node keeps the resource even if it has the same problem. The agent then publishes RESOURCE-unready
- * itself. Outside a cluster, every problem is a failure.
+ * While that daemon watches a resource, a problem fails a monitor only if the daemon has decided to give way, and is
+ * otherwise a warning. A start is refused only if it could not succeed, or a better node could take the resource.
+ *
+ * Without the daemon, the nodes are tried in turn: a new problem fails the monitor and the restart that follows, and
+ * the next node keeps the resource even if it has the same problem. The agent then publishes RESOURCE-unready itself.
+ * Outside a cluster, every problem is a failure.
  *
  * These functions may leave the resource's network namespace.
  */
