@@ -251,7 +251,9 @@ static void bootstrap_report_silent_peer(struct context *ctx, const char *peer, 
 	const char *remedy = error == -EACCES ? "create the replication_user account there" :
 						"start it, remove it from node_list";
 
-	if (ctx->status.executed_gtids.range_count)
+	if (node_names_has(&ctx->silent_nodes, peer))
+		context_explain_silent_node(ctx);
+	else if (ctx->status.executed_gtids.range_count)
 		(void)context_fail(
 			ctx, error,
 			"%s has not answered and may have newer data: %s, or run quorate-mysql force-election %.*s %s (%s)",
