@@ -145,7 +145,7 @@ packaged_servers()
 	local node
 
 	mkdir "$work/mysql" &&
-		mariadb-install-db --no-defaults --user=root --datadir="$work/mysql" --skip-test-db \
+		mariadb-install-db --no-defaults --datadir="$work/mysql" --skip-test-db \
 			--auth-root-authentication-method=socket || return
 	for node in n1 n2 n3; do
 		on "$node" env -u TMPDIR sh -ec "
