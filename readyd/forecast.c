@@ -129,7 +129,12 @@ static enum cleanup_effect effect_of(const struct forecast *f, struct cleanup_ba
 			    schedule_serves_after(f->baseline, resource->id, node, promoted))
 			return CLEANUP_DISTURBS;
 	}
-	return schedule_interrupts_any(schedule) ? CLEANUP_DISTURBS : CLEANUP_IS_SAFE;
+	/*
+	 * Without its history, a running resource seems to need a start, and its dependents a restart. Pacemaker probes
+	 * it before it stops them, and the result cancels both. It does not always wait with a demotion.
+	 */
+	return schedule_interrupts_any(schedule, !batch.is_idle) ? CLEANUP_DISTURBS :
+								   CLEANUP_IS_SAFE;
 }
 
 static int simulate_cleanups(const struct forecast *f, struct cleanup_batch batch)

@@ -255,12 +255,18 @@ bool schedule_serves_more(const struct scheduler_result *schedule,
 	return false;
 }
 
-bool schedule_interrupts_any(const struct scheduler_result *schedule)
+bool schedule_interrupts_any(const struct scheduler_result *schedule, bool ignores_restarts)
 {
-	for (size_t i = 0; i < schedule->actions.count; i++)
-		if (!word_is_in(xml_attr_or_empty(schedule->actions.elements[i], "action"),
-				"start promote reload"))
+	for (size_t i = 0; i < schedule->actions.count; i++) {
+		const xmlNode *action = schedule->actions.elements[i];
+		const char *name = xml_attr_or_empty(action, "action");
+
+		/* The scheduler names a role only for a promotable instance. */
+		if (ignores_restarts && !strcmp(name, "restart") && !xml_get_attr(action, "role"))
+			continue;
+		if (!word_is_in(name, "start promote reload"))
 			return true;
+	}
 	return false;
 }
 

@@ -56,8 +56,11 @@ bool schedule_serves_anywhere_after(const struct scheduler_result *schedule, con
 bool schedule_serves_more(const struct scheduler_result *schedule,
 			  const struct scheduler_result *other, const struct cib *cib);
 
-/* Returns whether the transition stops, restarts, moves or demotes any resource. */
-bool schedule_interrupts_any(const struct scheduler_result *schedule);
+/*
+ * Returns whether the transition stops, restarts, moves or demotes any resource. With `ignores_restarts`, a restart in
+ * place does not count, unless it is of a promotable instance.
+ */
+bool schedule_interrupts_any(const struct scheduler_result *schedule, bool ignores_restarts);
 
 /* Returns one of the resource's blocked actions, or NULL. */
 const xmlNode *schedule_find_blocked_action(const struct scheduler_result *schedule,
