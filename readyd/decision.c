@@ -328,7 +328,7 @@ enum admission readiness_decide_admission(const struct situation *s, const struc
 			      s->now_ms - history->last_resort_ms < OUTAGE_ENDS_AFTER_MS;
 	enum admission admission = ADMISSION_GRANTED;
 
-	if (s->is_ready || !s->is_managed || (is_retry && !is_unable))
+	if (s->is_ready || !s->is_managed || !s->may_refuse_start || (is_retry && !is_unable))
 		return ADMISSION_GRANTED;
 	for (const struct other_node *other = s->others; other < s->others + s->other_count;
 	     other++) {

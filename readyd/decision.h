@@ -71,6 +71,7 @@ struct situation {
 	bool has_lost_address; /* and a failure would only restart the resource */
 	long long checked_ms;  /* when both the agent and Pacemaker were last asked */
 	bool can_start;	       /* it is not unable, and a retry is not futile */
+	bool may_refuse_start; /* a failed start would only move the resource */
 	struct failure_facts failures;
 	bool is_stranded; /* it serves nowhere, and Pacemaker will not change that */
 	bool is_idle;	  /* it is stopped here, and Pacemaker will not start it here */

@@ -46,7 +46,7 @@ static void answer_monitor(const struct pending_request *pending, struct watched
 			   !strcmp(pending->argument, READINESS_ARGUMENT_SERVING);
 	AUTO_BUF struct buf answer = BUF_INIT;
 
-	if (fails && resource->facts->may_report_failure) {
+	if (fails && resource->facts->handover != HANDOVER_BY_MONITOR_ON_FAIL) {
 		steps_start_departure(resource, DEPARTURE_FINAL);
 		buf_addf(&answer, READINESS_ANSWER_HARD_FAILURE "%s", resource->departure_reason);
 	} else if (fails) {
@@ -99,7 +99,7 @@ static void answer_restart(struct control_request *request, struct watched_resou
 
 		resource->departure = stays ? DEPARTURE_NONE : DEPARTURE_FINAL;
 	}
-	if (resource->departure == DEPARTURE_FINAL)
+	if (resource->departure == DEPARTURE_FINAL && resource->facts->may_refuse_start)
 		buf_addf(&answer, "%s%s", refusal_of_start(resource->watch),
 			 resource->departure_reason);
 	control_send_answer(request, 0, answer.data);

@@ -35,7 +35,7 @@ static void describe_group(const struct watched_resource *resource, struct situa
 			speaker = member;
 	}
 	situation->speaks_for_group = speaker == resource && !is_leaving &&
-				      resource->facts->may_give_way;
+				      resource->facts->handover != HANDOVER_NEVER;
 }
 
 /* A node counts as silent also if its daemon does not know a member yet. */
@@ -120,6 +120,7 @@ struct situation situation_of(const struct watched_resource *resource, struct ot
 			      !local_facts(resource)->is_stopped,
 		.can_start = findings->readiness.level != READINESS_UNABLE &&
 			     !findings->retry_is_futile,
+		.may_refuse_start = facts->may_refuse_start,
 		.had_problem = resource->had_problem,
 		.has_lost_address = findings->has_lost_address && facts->may_report_failure &&
 				    !local_facts(resource)->report_would_exclude,

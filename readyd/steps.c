@@ -125,11 +125,12 @@ static void give_way(struct watched_resource *resource, size_t successor)
 	if (!resource->fails_monitor)
 		log_line(&watch->log, LOG_WARNING, "%s: %s", id, resource->departure_reason);
 	resource->fails_monitor = true;
-	if (!resource->facts->may_report_failure)
+	if (resource->facts->handover == HANDOVER_BY_MONITOR_ON_FAIL)
 		return;
 	WATCH_EACH_MEMBER(member, resource)
 		clear_failures(member, successor, false, id);
-	if (count_pending_reports(watch) >= PENDING_REPORTS_MAX)
+	if (resource->facts->handover != HANDOVER_BY_REPORT ||
+	    count_pending_reports(watch) >= PENDING_REPORTS_MAX)
 		return;
 	steps_start_departure(resource, DEPARTURE_AWAITS_STOP);
 	command_queue_add(&watch->commands, id, pacemaker_cmd_fail_resource(id, watch->node));

@@ -64,16 +64,35 @@ static bool failure_restarts(const struct cib *cib, const struct cib_primitive *
 	return word_is_in(on_fail_of(cib, primitive, operation), "restart demote");
 }
 
-/* Pacemaker moves a failed resource when it reaches its threshold, which usually takes a refused start. */
-static bool may_give_way(const struct cib *cib, const struct cib_primitive *primitive)
+/* Any other on-fail than restart would stop the resource, or fence the node, for a start that could have succeeded. */
+static bool may_refuse_start(const struct cib *cib, const struct cib_primitive *primitive)
+{
+	return failure_restarts(cib, primitive, "start");
+}
+
+/* A monitor's on-fail does not apply to a reported failure, which Pacemaker records as the operation asyncmon. */
+static bool may_report_failure(const struct cib *cib, const struct cib_primitive *primitive)
+{
+	return failure_restarts(cib, primitive, "monitor") &&
+	       failure_restarts(cib, primitive, "asyncmon");
+}
+
+static enum handover_method choose_handover_method(const struct cib *cib,
+						   const struct cib_primitive *primitive)
 {
 	const long threshold = migration_threshold(cib, primitive);
 
 	if (!strcmp(on_fail_of(cib, primitive, "monitor"), "stop"))
-		return false;
-	if (threshold == 1 || !failure_restarts(cib, primitive, "monitor"))
-		return true;
-	return threshold && !word_is_in(on_fail_of(cib, primitive, "start"), "block stop ignore");
+		return HANDOVER_NEVER;
+	if (!failure_restarts(cib, primitive, "monitor"))
+		return HANDOVER_BY_MONITOR_ON_FAIL;
+	if (!threshold)
+		return HANDOVER_NEVER;
+	/* With a threshold of 1, Pacemaker attempts no restart. */
+	if (may_report_failure(cib, primitive) &&
+	    (threshold == 1 || may_refuse_start(cib, primitive)))
+		return HANDOVER_BY_REPORT;
+	return HANDOVER_BY_HARD_ERROR;
 }
 
 static unsigned long long hash_constraints(const struct cib *cib)
@@ -229,10 +248,9 @@ static struct survey_resource *add_resource(const struct cib *cib,
 			      !survey->nodes[survey->local].is_in_maintenance,
 		.is_clone = primitive->clone,
 		.has_idle_monitor = cib_idle_monitor_interval_ms(cib, primitive),
-		.may_give_way = may_give_way(cib, primitive),
-		/* Pacemaker records a reported failure as the operation asyncmon, to which the monitor's on-fail does not apply. */
-		.may_report_failure = failure_restarts(cib, primitive, "monitor") &&
-				      failure_restarts(cib, primitive, "asyncmon"),
+		.handover = choose_handover_method(cib, primitive),
+		.may_refuse_start = may_refuse_start(cib, primitive),
+		.may_report_failure = may_report_failure(cib, primitive),
 		.turn_ms = OWN_AGENT_TURN_MS};
 
 	read_instances(cib, primitive, survey, &resource);

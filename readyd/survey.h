@@ -40,6 +40,14 @@ static inline bool instance_is_idle(const struct instance_facts *facts)
 	return facts->is_stopped && !facts->will_run;
 }
 
+/* How a serving node gives way under the resource's on-fail settings and migration-threshold. */
+enum handover_method {
+	HANDOVER_NEVER,
+	HANDOVER_BY_REPORT, /* and a refused restart; a monitor that comes first fails with a hard error */
+	HANDOVER_BY_HARD_ERROR, /* of the next monitor, which excludes the node without a restart */
+	HANDOVER_BY_MONITOR_ON_FAIL, /* the next monitor fails, with whatever effect is configured */
+};
+
 struct survey_resource {
 	char *id;
 	char *group; /* the top-level resource that contains it, or its own ID */
@@ -47,7 +55,8 @@ struct survey_resource {
 	struct agent_environment environment;
 	bool is_managed, is_clone, has_idle_monitor;
 	bool is_stranded; /* it has a fail count and no node will serve; known only if that matters here */
-	bool may_give_way;	 /* its settings let a failure take effect */
+	enum handover_method handover;
+	bool may_refuse_start;	 /* in favor of a better node */
 	bool may_report_failure; /* otherwise only a failed monitor has the configured effect */
 	long long turn_ms;
 	struct inet *shared_witnesses; /* read only if it is silent here and a node has no daemon */

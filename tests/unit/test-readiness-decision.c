@@ -144,8 +144,12 @@ static void test_a_start_is_refused_only_for_a_better_node(void **state)
 		const bool is_unable = s.level == READINESS_UNABLE;
 		const bool other_is_preferable = is_unable ? other.comparison != OTHER_NOT_BETTER :
 							     other.is_ready && !other.is_excluded;
-		const enum admission admission = readiness_decide_admission(&s, &none);
+		enum admission admission;
 
+		s.may_refuse_start = false;
+		assert_int_equal(readiness_decide_admission(&s, &none), ADMISSION_GRANTED);
+		s.may_refuse_start = true;
+		admission = readiness_decide_admission(&s, &none);
 		assert_int_equal(admission == ADMISSION_REFUSED,
 				 s.is_managed && !s.is_ready && other_is_preferable &&
 					 other.placement == PLACEMENT_POSSIBLE);

@@ -29,9 +29,11 @@ static void describe(const struct survey *survey, const struct survey_resource *
 		buf_adds(text, "unmanaged\n");
 	if (resource->is_stranded)
 		buf_adds(text, "stranded\n");
-	if (!resource->may_give_way)
+	if (resource->handover == HANDOVER_NEVER)
 		buf_adds(text, "never gives way\n");
-	else if (!resource->may_report_failure)
+	else if (resource->handover == HANDOVER_BY_HARD_ERROR)
+		buf_adds(text, "gives way by a hard error\n");
+	else if (resource->handover == HANDOVER_BY_MONITOR_ON_FAIL)
 		buf_adds(text, "gives way in its monitor\n");
 	if (effect != CLEANUP_UNKNOWN)
 		buf_adds(text,
