@@ -213,7 +213,7 @@ static void test_killing_async_child_waits_for_its_descendants(void **state)
 	close_scene(&scene);
 }
 
-/* A member of the group that nobody reaps stands for one that is blocked in the kernel. */
+/* An unreaped member of the process group simulates a process that is blocked in the kernel. */
 static void test_killing_async_child_gives_up_on_a_process_that_remains(void **state)
 {
 	struct scene scene;
