@@ -634,7 +634,7 @@ static bool floatip_can_skip_api_query(const struct call *call, const struct flo
 	if (call->agent_cache == config) /* floatip_unassign() has succeeded */
 		return true;
 	floatip_load_owner(call, config, &observed);
-	if (!strcmp(call->action, "demote")) /* floatip_stop_resource() follows */
+	if (!strcmp(call->action, "demote")) /* floatip_stop_resource() has just run */
 		return observed.assigned_or_requested && record_get(&call->run_record, "role");
 	/* floatip_ensure_active() follows, or floatip_stop_resource() has just rolled it back */
 	return action_is_either(call, "start", "promote") && !observed.assigned_or_requested;

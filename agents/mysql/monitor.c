@@ -55,8 +55,7 @@ void observation_release(void *observation)
 
 /*
  * Returns how long to wait for the server. Actions other than monitor use a quarter of their time,
- * and keep the rest to deal with a hung server. Clients wait for a primary that is known to be silent,
- * so its demotion gives it little more than retire_timeout.
+ * and keep the rest to deal with a hung server.
  */
 static long long server_query_timeout_ms(const struct observation *o)
 {
@@ -64,9 +63,7 @@ static long long server_query_timeout_ms(const struct observation *o)
 	const bool unresponsive = run_timer_is_running(run_record_get(ctx->call, unresponsive));
 
 	if (o->trigger == TRIGGER_OTHER_ACTION)
-		return unresponsive && context_is_action(ctx, "demote") ?
-			       HUNG_SERVER_QUERY_TIMEOUT_MS :
-			       deadline_left_ms(&ctx->deadline) / 4;
+		return deadline_left_ms(&ctx->deadline) / 4;
 	if (o->trigger != TRIGGER_MONITOR_BY_WATCHER &&
 	    !(context_uses_elections(ctx) && context_has_role(ctx, RECORDED_ROLE_STANDBY)))
 		return deadline_left_ms(&ctx->deadline);

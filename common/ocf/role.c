@@ -472,7 +472,8 @@ static int demote_locked(struct call *call)
 	if (!config)
 		return recorded_role(call) == ROLE_ABSENT ? OCF_NOT_RUNNING : -EINVAL;
 	r = call_enter_namespace(call, config);
-	if (!r)
+	/* A started instance is demoted in any state, so clients need not wait for a query that may hang. */
+	if (!r && recorded_role(call) == ROLE_ABSENT)
 		r = role_get_state(call, config, &state);
 	if (r)
 		return r;
