@@ -82,7 +82,7 @@ static void live(struct fake *fake)
 	assert_string_equal(fake->doings, "enter(a) look(a) ");
 	expect_told(fake, "");
 	expect(fake, "demote", OCF_SUCCESS, NULL);
-	assert_string_equal(fake->doings, "enter(a) look(a) stand_by(a) look(a) ");
+	assert_string_equal(fake->doings, "enter(a) stand_by(a) look(a) ");
 	expect_recorded(fake, "role", "standby");
 	expect_told(fake, "web=5 ");
 	expect(fake, "monitor", OCF_SUCCESS, NULL);

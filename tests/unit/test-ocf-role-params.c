@@ -382,7 +382,7 @@ static void test_demote_with_new_parameters_stops_old_instance(void **state)
 
 	clone_of(fake, "promote");
 	expect(fake, "demote", OCF_SUCCESS, NULL);
-	assert_string_equal(fake->doings, "enter(a) look(a) enter(a) halt(a) look(a) "
+	assert_string_equal(fake->doings, "enter(a) enter(a) halt(a) look(a) "
 					  "enter(b) stand_by(b) look(b) ");
 	assert_int_equal(fake_state(fake, "a"), ROLE_ABSENT);
 	expect_recorded(fake, "b", "standby");
