@@ -3,6 +3,7 @@
 #include "mysql/context.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -94,6 +95,11 @@ void context_set_apply_timeout(struct context *ctx, long long ms)
 	ctx->apply_timeout_ms = MIN(ms, deadline_left_ms(&ctx->deadline) / 4);
 }
 
+void context_pause(int ms)
+{
+	(void)poll(NULL, 0, ms);
+}
+
 void context_log_and_clear_fault(struct context *ctx, int priority)
 {
 	if (ctx->fault->kind != FAULT_NONE)
@@ -106,6 +112,11 @@ const struct config_node *context_remote_primary(const struct context *ctx)
 	if (!strcmp(ctx->repl.primary, ctx->local_node))
 		return NULL;
 	return config_find_node(&ctx->nodes, ctx->repl.primary);
+}
+
+const struct config_node *dual_primary_peer(const struct context *ctx)
+{
+	return &ctx->nodes.nodes[strcmp(ctx->nodes.nodes[0].name, ctx->local_node) ? 0 : 1];
 }
 
 bool context_is_in_sync_set(const struct context *ctx)

@@ -84,6 +84,9 @@ bool context_server_in_repair(const struct call *call);
 /* Lets each wait for the applier last `ms`, but at most a quarter of the remaining time. */
 void context_set_apply_timeout(struct context *ctx, long long ms);
 
+/* Waits between two polls. */
+void context_pause(int ms);
+
 #define context_log(ctx, ...) log_line(&(ctx)->call->log, __VA_ARGS__)
 
 /* Logs the fault and clears it, for a failure that does not end the action. */
@@ -91,6 +94,9 @@ void context_log_and_clear_fault(struct context *ctx, int priority);
 
 /* Returns the node that ctx->repl names as primary; NULL if that is this node or none. */
 const struct config_node *context_remote_primary(const struct context *ctx);
+
+/* Returns the other of two nodes. */
+const struct config_node *dual_primary_peer(const struct context *ctx);
 
 bool context_is_in_sync_set(const struct context *ctx);
 
@@ -115,7 +121,7 @@ const struct replication_mode *context_mode(const struct context *ctx);
 int context_set_data_tainted(struct context *ctx, bool tainted);
 #define DATA_TAINTED_MARKER_FILE "quorate.tainted"
 
-/* Taints the data on a suspicion (roles/verification.c), unless it is tainted already. */
+/* Taints the data on a suspicion (operations/verification.c), unless it is tainted already. */
 int context_suspect_data(struct context *ctx);
 
 /* Reloads data_tainted, data_unproven and data_only_suspected. */
@@ -212,6 +218,13 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
  * FRESHNESS_ONLY_IN_CIB state, and stores it: first verify that its primary accepts writes.
  */
 int context_save_node_state(struct context *ctx, enum server_state state);
+
+/* Writes ctx->datadir_state to quorate.state as it is. Returns 0, or -errno without a fault. */
+int context_write_node_state(const struct context *ctx);
+
+/* These store a part of the node's dual-primary record, and reload ctx->dual. */
+int dual_record_update(struct context *ctx, const char *key, const char *value);
+int dual_authority_store(struct context *ctx, enum dual_authority authority);
 
 /* The argument for the functions of state/store.h. */
 #define MAKE_REPL_STORE(ctx)                                                                       \

@@ -94,6 +94,14 @@ void context_unpublish_repl_state(struct context *ctx)
 		context_log_and_clear_fault(ctx, LOG_INFO);
 }
 
+int context_write_node_state(const struct context *ctx)
+{
+	AUTO_CLOSE int dir = -1;
+	const int r = untrusted_dir_open(ctx->config->datadir, &dir);
+
+	return r ? r : node_state_save(&ctx->datadir_state, dir);
+}
+
 int context_save_node_state(struct context *ctx, enum server_state state)
 {
 	AUTO_CLOSE int dir = -1;
@@ -149,4 +157,26 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	if (repl_state_same_topology(&ctx->repl, &ctx->datadir_state.repl))
 		return 0;
 	return context_save_node_state(ctx, STATE_PRIMARY);
+}
+
+static int record_fault(struct context *ctx, int error)
+{
+	return fault_set_errno(ctx->fault, error,
+			       "cannot store the state of dual-primary mode in /var/lib/quorate");
+}
+
+int dual_record_update(struct context *ctx, const char *key, const char *value)
+{
+	const int r = dual_record_store(ctx->call->instance, key, value, &ctx->deadline);
+
+	dual_record_load(ctx->call->instance, &ctx->dual);
+	return record_fault(ctx, r);
+}
+
+int dual_authority_store(struct context *ctx, enum dual_authority authority)
+{
+	const int r = dual_record_store_authority(ctx->call->instance, authority, &ctx->deadline);
+
+	dual_record_load(ctx->call->instance, &ctx->dual);
+	return record_fault(ctx, r);
 }

@@ -11,7 +11,7 @@
 #include "mysql/decide.h"
 #include "mysql/monitor.h"
 #include "mysql/paths.h"
-#include "mysql/roles/incomplete_transaction.h"
+#include "mysql/operations/incomplete_transaction.h"
 #include "mysql/roles/roles.h"
 #include "mysql/server/process.h"
 #include "mysql/start.h"
@@ -134,8 +134,8 @@ static int mysql_ensure_active(struct call *call, const void *config)
 			(void)set_promotion_score(call, SCORE_PRIMARY);
 		return 0;
 	}
-	r = context_execute(&ctx, "SET GLOBAL relay_log_purge=1");
-	return r ? r : context_execute(&ctx, "%s", ctx.dialect->enable_writes);
+	r = server_set_may_vote(&ctx, true);
+	return r ? r : server_enable_writes(&ctx);
 }
 
 static long long mysql_stop_step_timeout_ms(const struct call *call)

@@ -16,7 +16,7 @@
 #include "mysql/copy/copy_process.h"
 #include "mysql/repair.h"
 #include "mysql/resolve_conflict.h"
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 #include "mysql/settings_report.h"
 #include "mysql/state/store.h"
 #include "mysql/watcher/rules.h"

@@ -9,7 +9,7 @@
 #include <sys/param.h>
 
 #include "base/encoding.h"
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 #include "mysql/server/row_events.h"
 
 #define EVENT_HEADER_SIZE 19

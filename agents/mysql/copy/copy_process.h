@@ -9,7 +9,7 @@
  *	quorate-mysql request   checks that this is possible, and only then asks the agent for it
  *	quorate-mysql layout    checks that a copy could be installed, for quorate check
  *	quorate-mysql repair    installs the copy, or rolls back errant transactions (repair.c)
- *	quorate-mysql checksum  answers a replica that verifies its rollback (roles/rollback.h)
+ *	quorate-mysql checksum  answers a replica that verifies its rollback (operations/rollback.h)
  *
  * They inherit the watcher's environment and read the replication password from stdin. They report
  * on stdout: "at PEER PHASE DONE TOTAL" (bytes), "idle", and on error "failed MESSAGE". If the locations of

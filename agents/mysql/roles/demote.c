@@ -9,7 +9,6 @@
 #include "mysql/roles/roles.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 
 #include "mysql/server/process.h"
@@ -31,7 +30,7 @@ static int demote_await_commits(struct context *ctx)
 
 	while (!r && (waiting = ctx->status.commits_awaiting_ack) &&
 	       !deadline_passed(&ctx->deadline)) {
-		(void)poll(NULL, 0, DEMOTE_POLL_INTERVAL_MS);
+		context_pause(DEMOTE_POLL_INTERVAL_MS);
 		r = context_read_server_status(ctx);
 	}
 	if (waiting && (!r || r == -ETIMEDOUT))
@@ -78,7 +77,7 @@ static int demote_await_replica(struct context *ctx)
 			return fault_set(
 				ctx->fault, FAULT_TIMEOUT, -ETIMEDOUT,
 				"no replica confirmed the last transactions within retire_timeout");
-		(void)poll(NULL, 0, DEMOTE_POLL_INTERVAL_MS);
+		context_pause(DEMOTE_POLL_INTERVAL_MS);
 	}
 	*ctx->fault = FAULT_INIT;
 	if (position && context_mode(ctx)->has_linear_history)
@@ -106,22 +105,10 @@ int demote_publish_final_position(struct context *ctx)
 	return context_write_repl_state(ctx, &next);
 }
 
-/* A job that connects for each statement is rarely seen, but its commits are, until this node follows a primary. */
-bool demote_has_left_a_writer(const struct context *ctx)
-{
-	const char *position = run_record_get(ctx->call, demotion_position);
-	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->status.executed_gtids.flavour);
-
-	if (run_record_get(ctx->call, had_privileged_client))
-		return true;
-	return position && ctx->datadir_state.server_state == STATE_PRIMARY &&
-	       !gtid_parse(&final, position) && !gtid_contains(&final, &ctx->status.executed_gtids);
-}
-
 int demote_stop_writes(struct context *ctx, pid_t server)
 {
 	const struct deadline grace = deadline_capped(&ctx->deadline, RUNNING_WRITES_GRACE_MS);
-	int r = sql_query(ctx->sql, &grace, ctx->fault, NULL, "%s", ctx->dialect->disable_writes);
+	int r = server_disable_writes(ctx, &grace);
 
 	/* read_only may wait for a client's lock. A new connection kills the clients and tries again. */
 	if (r == -ETIMEDOUT) {
@@ -129,7 +116,7 @@ int demote_stop_writes(struct context *ctx, pid_t server)
 		if (!r)
 			r = await_commits_and_kill_clients(ctx);
 		if (!r)
-			r = context_execute(ctx, "%s", ctx->dialect->disable_writes);
+			r = server_disable_writes(ctx, &ctx->deadline);
 	}
 	if (!r)
 		r = await_commits_and_kill_clients(ctx);

@@ -10,10 +10,6 @@
 
 /* dual_authority.c ----------------------------------------------------------------------------- */
 
-/* These store a part of the node's record, and reload ctx->dual. */
-int dual_record_update(struct context *ctx, const char *key, const char *value);
-int dual_authority_store(struct context *ctx, enum dual_authority authority);
-
 /*
  * Call it when this node has become the only one in sync, or has joined the other. Passes the authority, if
  * there is one, and forgets a backlog that was set aside. Does nothing with a single primary.
@@ -45,12 +41,6 @@ int dual_conflict_set_backlog_aside(struct context *ctx);
 
 /* Returns whether this former primary has done that since its demotion. No I/O. */
 bool dual_conflict_backlog_is_set_aside(const struct context *ctx);
-
-/*
- * Replaces the stopped source, if any, by one that is never started. Releases up to 0.3.0 ignore a held
- * conflict, but keep their errant transactions while the primary shows any source.
- */
-int dual_conflict_set_placeholder_source(struct context *ctx);
 
 /* Returns whether this read-only server has a conflict, and may be promoted without its backlog. */
 bool dual_conflict_may_be_elected(const struct context *ctx);

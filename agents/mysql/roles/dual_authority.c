@@ -17,28 +17,6 @@
 #define ADDRESSES_QUERY_TIMEOUT_MS 3000
 #define ADDRESSES_QUERY_INTERVAL_MS 30000
 
-static int record_fault(struct context *ctx, int error)
-{
-	return fault_set_errno(ctx->fault, error,
-			       "cannot store the state of dual-primary mode in /var/lib/quorate");
-}
-
-int dual_record_update(struct context *ctx, const char *key, const char *value)
-{
-	const int r = dual_record_store(ctx->call->instance, key, value, &ctx->deadline);
-
-	dual_record_load(ctx->call->instance, &ctx->dual);
-	return record_fault(ctx, r);
-}
-
-int dual_authority_store(struct context *ctx, enum dual_authority authority)
-{
-	const int r = dual_record_store_authority(ctx->call->instance, authority, &ctx->deadline);
-
-	dual_record_load(ctx->call->instance, &ctx->dual);
-	return record_fault(ctx, r);
-}
-
 /* After a failure, which is only logged, both nodes can still find the authority at its next admission. */
 void dual_authority_pass(struct context *ctx, enum dual_authority to)
 {

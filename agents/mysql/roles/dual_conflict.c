@@ -75,18 +75,7 @@ static int remove_source(struct context *ctx)
 	int r = replica_stop_replication(ctx);
 
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
-	return r ? r : context_read_server_status(ctx);
-}
-
-int dual_conflict_set_placeholder_source(struct context *ctx)
-{
-	const struct dialect *d = ctx->dialect;
-	int r = context_execute(ctx, ALLOW_SESSION_WRITES);
-
-	if (!r)
-		r = context_execute(ctx, "%s %s_HOST='" PLACEHOLDER_SOURCE_HOST "'%s",
-				    d->change_source, d->source_option_prefix, d->channel_clause);
+		r = replica_remove_source(ctx);
 	return r ? r : context_read_server_status(ctx);
 }
 
@@ -117,7 +106,7 @@ int dual_conflict_set_backlog_aside(struct context *ctx)
 	if (r)
 		return r;
 	if (ctx->repl.conflict == CONFLICT_HELD)
-		return dual_conflict_set_placeholder_source(ctx);
+		return replica_set_placeholder_source(ctx);
 	return remove_source(ctx);
 }
 
@@ -210,7 +199,7 @@ static int grant_request_alone(struct context *ctx)
 		return 0;
 	r = store_conflict(ctx, CONFLICT_RESOLVED);
 	if (!r) /* the placeholder */
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+		r = replica_remove_source(ctx);
 	return r ? r : answer_request(ctx, RESOLVE_DONE);
 }
 

@@ -11,11 +11,6 @@ bool dual_primary_is_listed_second(const struct context *ctx)
 	       strcmp(ctx->nodes.nodes[0].name, ctx->local_node) != 0;
 }
 
-const struct config_node *dual_primary_peer(const struct context *ctx)
-{
-	return &ctx->nodes.nodes[strcmp(ctx->nodes.nodes[0].name, ctx->local_node) ? 0 : 1];
-}
-
 struct dual_facts dual_primary_facts(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;

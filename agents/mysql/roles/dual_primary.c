@@ -14,7 +14,6 @@
 #include "mysql/roles/dual.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -49,7 +48,7 @@ static int dual_primary_set_writes_blocked(struct context *ctx, bool blocked)
 		run_record_update(ctx->call, writes_blocked, true);
 	else if (!run_record_get(ctx->call, writes_blocked))
 		return 0;
-	r = ctx->dialect->set_new_sessions_read_only(CONTEXT_SESSION(ctx), blocked);
+	r = server_set_new_sessions_read_only(ctx, blocked);
 	if (!r)
 		r = sessions_kill(ctx);
 	if (!r)
@@ -66,12 +65,12 @@ static int start_applier(struct context *ctx)
 	int r;
 
 	if (ctx->dialect->flavour == GTID_MARIADB || !run_record_get(ctx->call, writes_blocked))
-		return context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
+		return replica_start_threads(ctx, REPLICA_APPLIER);
 	r = source_set_semisync(ctx, true);
 	if (!r)
-		r = context_execute(ctx, "SET GLOBAL TRANSACTION READ WRITE");
+		r = server_allow_applier_start(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->start_sql_thread);
+		r = replica_start_threads(ctx, REPLICA_APPLIER);
 	return r ? r : dual_primary_set_writes_blocked(ctx, true);
 }
 
@@ -83,7 +82,7 @@ int dual_primary_set_variables(struct context *ctx)
 	run_record_update(ctx->call, promoted_as_dual_primary, true);
 	if (!r && dual_record_update(ctx, DUAL_KEY_PROMOTED, "1"))
 		context_log_and_clear_fault(ctx, LOG_ERR);
-	return r ? r : ctx->dialect->set_dual_primary_id(CONTEXT_SESSION(ctx), id);
+	return r ? r : server_set_dual_primary_id(ctx, id);
 }
 
 bool dual_primary_peer_is_writable(struct context *ctx)
@@ -177,16 +176,11 @@ static int await_dual_settings_on_peer(struct context *ctx)
 {
 	const struct config_node *peer = dual_primary_peer(ctx);
 	const int id = config_dual_primary_id(ctx->call, &ctx->nodes, peer->name);
-	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = context_query_peer(ctx, peer, PEER_QUERY_TIMEOUT_MS,
-					 ctx->dialect->dual_primary_id_query, &rows);
-	const bool has_settings = rows_number(&rows, 0, "step", 0) == 2 &&
-				  rows_number(&rows, 0, "number", 0) == id &&
-				  rows_number(&rows, 0, "domain", id) == id;
+	const int r = server_has_dual_primary_id(ctx, peer, id);
 
-	if (r)
+	if (r < 0)
 		return -EINPROGRESS;
-	if (has_settings)
+	if (r)
 		return 0;
 	run_record_update(ctx->call, first_primary_needs_restart, true);
 	return context_fail(ctx, -EINPROGRESS, FIRST_PRIMARY_NEEDS_RESTART_MESSAGE);
@@ -214,7 +208,7 @@ static int join_as_second_primary(struct context *ctx, const struct server_statu
 		return r;
 	dual_authority_pass(ctx, AUTHORITY_PEER);
 	events_set_pending(ctx);
-	r = context_execute(ctx, "%s", ctx->dialect->enable_writes);
+	r = server_enable_writes(ctx);
 	if (!r && (events_follow_address(ctx) || events_enable(ctx))) /* the monitors try again */
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	return r;
@@ -261,11 +255,11 @@ static int change_source_to_peer(struct context *ctx, struct server_status *thei
 	int r = replica_set_semisync(ctx, true);
 
 	if (!r && (ctx->status.applying || ctx->status.receiver_connecting))
-		r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
+		r = replica_stop_threads(ctx);
 	if (!r)
 		r = replica_change_source(ctx, dual_primary_peer(ctx),
 					  dual_primary_resume_position(ctx, theirs));
-	return r ? r : context_execute(ctx, "%s", ctx->dialect->start_replica);
+	return r ? r : replica_start_threads(ctx, REPLICA_BOTH_THREADS);
 }
 
 /*
@@ -355,7 +349,7 @@ int dual_primary_follow(struct context *ctx)
 		return apply_backlog_without_acks(ctx);
 	case DUAL_STEP_START_RECEIVER:
 		r = replica_set_semisync(ctx, true);
-		return r ? r : context_execute(ctx, "%s", ctx->dialect->start_io_thread);
+		return r ? r : replica_start_threads(ctx, REPLICA_RECEIVER);
 	case DUAL_STEP_CHANGE_SOURCE:
 		return change_source_to_peer(ctx, &theirs);
 	default:
@@ -383,7 +377,7 @@ static int stop_receiver_block_writes_on_lag(struct context *ctx)
 				dual_primary_peer(ctx)->name);
 			return dual_primary_set_writes_blocked(ctx, true);
 		}
-		(void)poll(NULL, 0, DUAL_PRIMARY_POLL_INTERVAL_MS);
+		context_pause(DUAL_PRIMARY_POLL_INTERVAL_MS);
 		r = context_read_server_status(ctx);
 	}
 	return r;
@@ -414,54 +408,8 @@ static int fetch_purged_transactions(struct context *ctx)
 			ctx, -EAGAIN,
 			"writes are refused: the last transactions of %s were removed from the relay log before they were applied",
 			peer->name);
-	r = context_execute(ctx, ALLOW_SESSION_WRITES);
+	r = server_allow_own_writes(ctx);
 	return r ? r : replica_fetch_from_voter(ctx, peer, &theirs.executed_gtids);
-}
-
-/* MySQL: a reset of the GTIDs leaves the applier's position in the source's binary log intact. */
-static bool applier_has_reached_end_of_relay_log(const struct rows *channel)
-{
-	const char *read_file = rows_get_or_empty(channel, 0, "Source_Log_File");
-
-	return *read_file &&
-	       !strcmp(read_file, rows_get_or_empty(channel, 0, "Relay_Source_Log_File")) &&
-	       rows_number(channel, 0, "Exec_Source_Log_Pos", -1) ==
-		       rows_number(channel, 0, "Read_Source_Log_Pos", 0);
-}
-
-int dual_primary_restore_executed_gtids(struct context *ctx)
-{
-	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(GTID_MYSQL);
-	AUTO_GTID struct gtid_set applied = GTID_SET_INIT(GTID_MYSQL);
-	AUTO_ROWS struct rows channel = ROWS_INIT;
-	AUTO_BUF struct buf text = BUF_INIT;
-	int r;
-
-	if (!context_is_dual_primary(ctx) || ctx->dialect->flavour != GTID_MYSQL)
-		return 0;
-	/* In this order, because transactions that arrive in between must not count as applied. */
-	r = context_read_server_status(ctx);
-	if (!r)
-		r = context_query(ctx, &channel, "%s", ctx->dialect->replica_status_query);
-	if (r)
-		return r;
-	/*
-	 * The relay log can be newer than the watermark. With a backlog, only this node's own transactions,
-	 * which the other primary returns, are known to have been executed.
-	 */
-	r = gtid_copy(&applied, &ctx->status.received_gtids);
-	if (!applier_has_reached_end_of_relay_log(&channel))
-		status_filter_by_uuid(&applied, ctx->status.server_id_or_uuid, true);
-	if (r || gtid_parse(&lost, ctx->datadir_required_gtids.position) ||
-	    gtid_merge(&lost, &applied) || gtid_subtract(&lost, &ctx->status.executed_gtids, &lost))
-		return fault_no_memory(ctx->fault);
-	if (!lost.range_count)
-		return 0;
-	buf_adds(&text, "+");
-	gtid_print(&lost, &text);
-	if (buf_error(&text))
-		return fault_no_memory(ctx->fault);
-	return context_execute_with_literal(ctx, "SET GLOBAL gtid_purged=", text.data);
 }
 
 /* MariaDB's applier is left to replica_apply_relay_log(), which replays the files. */
@@ -497,7 +445,7 @@ static int remove_source_and_allow_writes(struct context *ctx)
 	int r = dual_primary_set_writes_blocked(ctx, false);
 
 	if (!r && ctx->status.has_source)
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+		r = replica_remove_source(ctx);
 	return r ? r : context_read_server_status(ctx);
 }
 

@@ -12,7 +12,6 @@
 #include "mysql/roles/dual.h"
 
 #include <errno.h>
-#include <poll.h>
 
 #include "mysql/roles/succession.h"
 
@@ -29,7 +28,7 @@ int dual_rejoin_await_removal(struct context *ctx)
 	int r = 0;
 
 	while (!r && dual_rejoin_must_stay_down(ctx)) {
-		(void)poll(NULL, 0, REMOVAL_POLL_INTERVAL_MS);
+		context_pause(REMOVAL_POLL_INTERVAL_MS);
 		r = context_read_repl_state(ctx);
 		if (deadline_passed(&ctx->deadline))
 			r = fault_set(

@@ -19,8 +19,7 @@ static bool peer_still_lists_this_node(struct context *ctx)
 {
 	AUTO_ROWS struct rows replicas = ROWS_INIT;
 
-	if (context_query_peer(ctx, dual_primary_peer(ctx), PEER_QUERY_TIMEOUT_MS,
-			       ctx->dialect->connected_replicas_query, &replicas))
+	if (source_list_replicas(ctx, dual_primary_peer(ctx), &replicas))
 		context_log_and_clear_fault(ctx, LOG_DEBUG);
 	return rows_contain(&replicas, "Host", ctx->local_node);
 }

@@ -7,7 +7,6 @@
 #include "mysql/roles/roles.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -100,7 +99,7 @@ static int poll_replica_until_caught_up(struct context *ctx, const struct config
 	       !replica_reached_position(ctx, theirs, position)) {
 		struct server_status later = {.lag_s = 0};
 
-		(void)poll(NULL, 0, PRIMARY_POLL_INTERVAL_MS);
+		context_pause(PRIMARY_POLL_INTERVAL_MS);
 		if (deadline_passed(&wait) ||
 		    context_query_peer_status(ctx, node, deadline_left_ms(&wait), &later)) {
 			status_release(&later);
@@ -190,8 +189,7 @@ static int primary_observe_replicas(struct context *ctx, long long timeout_ms,
 	if (!r && gtid_copy(&seen->primary_position, &ctx->status.executed_gtids))
 		r = fault_no_memory(ctx->fault);
 	if (!r && clients)
-		r = context_query(ctx, &seen->connected_replicas, "%s",
-				  ctx->dialect->connected_replicas_query);
+		r = source_list_replicas(ctx, NULL, &seen->connected_replicas);
 	/* If sql_user lacks the privilege for that list, every node is assumed to be connected. */
 	denied = r == -EREMOTEIO;
 	if (denied) {
@@ -235,7 +233,7 @@ static int observe_replicas_and_confirm(struct context *ctx, long long timeout_m
 	if (r || !node_names_has(&facts->running_nodes, EXTERNAL_REPLICA_NAME) ||
 	    node_names_has(&ctx->repl.ack_nodes, EXTERNAL_REPLICA_NAME))
 		return r;
-	(void)poll(NULL, 0, RECONNECT_SETTLE_MS);
+	context_pause(RECONNECT_SETTLE_MS);
 	*facts = known;
 	replica_query_round_release(seen);
 	seen->possible_semisync_nodes.count = 0;
@@ -571,21 +569,6 @@ static bool update_timers_should_await_acks(struct context *ctx, struct sync_set
 	return stalled >= 0 && !facts->commit_acks_stalled && ctx->config->ack_timeout;
 }
 
-/*
- * After RESET MASTER the server reuses GTIDs, and a replica would skip the new transactions as
- * known. This logs a gap in the GTID history, which makes the server refuse every replica that has
- * not taken a full copy.
- */
-static int primary_create_gtid_gap(struct context *ctx)
-{
-	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(ctx->dialect->flavour);
-	const int r = gtid_parse(&lost, ctx->datadir_required_gtids.position);
-
-	return r ? r :
-		   ctx->dialect->create_gtid_gap(CONTEXT_SESSION(ctx), &lost,
-						 context_mode(ctx)->primary_has_source);
-}
-
 static int primary_recover_from_gtid_reset(struct context *ctx)
 {
 	struct repl_state next;
@@ -600,9 +583,9 @@ static int primary_recover_from_gtid_reset(struct context *ctx)
 	}
 	if (r || !context_is_primary(ctx) || ctx->repl.sync_set.count > 1)
 		return r;
-	r = primary_create_gtid_gap(ctx);
+	r = source_create_gtid_gap(ctx);
 	if (!r)
-		r = dual_primary_restore_executed_gtids(ctx);
+		r = gtid_reset_restore_executed(ctx);
 	if (!r)
 		r = context_read_server_status(ctx);
 	next = ctx->repl;

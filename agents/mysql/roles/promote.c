@@ -11,7 +11,6 @@
 #include "mysql/roles/roles.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -530,7 +529,7 @@ static int promote_hold_election(struct context *ctx, struct votes *votes,
 			return -EAGAIN;
 		}
 		*ctx->fault = FAULT_INIT;
-		(void)poll(NULL, 0, PROMOTE_POLL_INTERVAL_MS);
+		context_pause(PROMOTE_POLL_INTERVAL_MS);
 	}
 }
 
@@ -562,7 +561,7 @@ static int promote_await_voter_apply(struct context *ctx, const struct config_no
 		if (deadline_passed(&limit))
 			return context_fail(ctx, -EINPROGRESS, "%s is still applying its relay log",
 					    voter->name);
-		(void)poll(NULL, 0, PROMOTE_POLL_INTERVAL_MS);
+		context_pause(PROMOTE_POLL_INTERVAL_MS);
 	}
 }
 
@@ -653,22 +652,23 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		/* A crash during the purge leaves an index of missing files, which were all applied. */
 		if (ctx->dialect->flavour == GTID_MARIADB)
 			watermark_finalize_required_gtids(ctx);
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
+		r = replica_remove_source(ctx);
 	}
 	if (!r)
 		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 	if (!r && ctx->data_tainted) /* after force-election, this node's data is authoritative */
 		r = context_set_data_tainted(ctx, false);
 	if (!r)
-		r = context_execute(ctx, "SET GLOBAL relay_log_purge=1, GLOBAL %s_enabled=0",
-				    ctx->dialect->semisync_replica_prefix);
+		r = server_set_may_vote(ctx, true);
+	if (!r)
+		r = replica_set_semisync(ctx, false);
 	if (!r)
 		r = sync_set_store(ctx, &next);
 	/* After a crash, a watermark of the previous epoch would suggest restored data: see data_may_vote(). */
 	if (!r)
 		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 	if (!r && ctx->repl.conflict == CONFLICT_HELD)
-		r = dual_conflict_set_placeholder_source(ctx);
+		r = replica_set_placeholder_source(ctx);
 	if (!r && unproven)
 		r = promote_accept_unproven_data(ctx);
 	return r ? r : source_set_semisync(ctx, votes->count > 1);
@@ -718,7 +718,7 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 		r = dual_primary_set_variables(ctx);
 	events_set_pending(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->enable_writes);
+		r = server_enable_writes(ctx);
 	promotion_timing_end_phase(timing, "open");
 	if (r)
 		return r;

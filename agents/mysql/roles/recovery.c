@@ -14,10 +14,8 @@
 #include "mysql/roles/roles.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <sys/param.h>
 
-#include "base/untrusted_dir.h"
 #include "mysql/roles/dual.h"
 #include "mysql/roles/succession.h"
 #include "mysql/server/process.h"
@@ -58,7 +56,7 @@ static int recovery_query_primary_gtids(struct context *ctx, struct gtid_set *kn
 				       -EINVAL;
 		if (deadline_passed(&wait))
 			break;
-		(void)poll(NULL, 0, RECOVERY_POLL_INTERVAL_MS);
+		context_pause(RECOVERY_POLL_INTERVAL_MS);
 	}
 	return r;
 }
@@ -97,14 +95,11 @@ static int recovery_prepare_errant_discard(struct context *ctx)
  */
 static void recovery_set_may_lack_commits(struct context *ctx, bool discards)
 {
-	AUTO_CLOSE int dir = -1;
-
 	if (!ctx->datadir_required_gtids.position || !*ctx->datadir_required_gtids.datadir_id ||
 	    ctx->datadir_state.repl.sync_set.count < 2)
 		return;
 	ctx->datadir_state.may_lack_commits = discards;
-	if (!untrusted_dir_open(ctx->config->datadir, &dir))
-		(void)node_state_save(&ctx->datadir_state, dir);
+	(void)context_write_node_state(ctx);
 }
 
 /* A slow crash recovery is never killed. The first monitor that reaches the server takes over. */
@@ -280,9 +275,9 @@ int recovery_await_election_and_start(struct context *ctx)
 		/* Only the servers are queried during the election, which Pacemaker's tools would slow. */
 		while (!r && ctx->config->rejoin != REJOIN_MANUAL &&
 		       !deadline_passed(&election_deadline) && peers_can_elect_primary(ctx))
-			(void)poll(NULL, 0, RECOVERY_POLL_INTERVAL_MS);
+			context_pause(RECOVERY_POLL_INTERVAL_MS);
 		alone = !r; /* unless it was replaced, the server starts and votes */
-		(void)poll(NULL, 0, delay_ms);
+		context_pause(delay_ms);
 		delay_ms = MIN(delay_ms * 3 / 2, RECOVERY_POLL_MAX_INTERVAL_MS);
 		r = 0;
 	}

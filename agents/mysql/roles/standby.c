@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * The unpromoted role: starts the server read-only, verifies its history against the primary's, and
- * replicates from it. verify_and_change_source() lists the steps; replica.c has their operations. The
+ * replicates from it. verify_and_change_source() lists the steps. The
  * steps of follow_primary() may also return an enum divergence.
  */
 
 #include "mysql/roles/roles.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/num.h"
-#include "base/untrusted_dir.h"
 #include "mysql/check_host.h"
 #include "mysql/copy/staging.h"
-#include "mysql/copy/table_files.h"
 #include "mysql/roles/dual.h"
 #include "mysql/roles/succession.h"
 #include "mysql/server/process.h"
@@ -60,54 +56,6 @@ static int check_settings_and_init_gtids(struct context *ctx)
 	return watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
 }
 
-/* Only the first start shows which tables CLONE has left out: the server then creates them empty. */
-static int adopt_cloned_data(struct context *ctx)
-{
-	int r = 0;
-
-	if (table_files_check_copyable(ctx->config, ctx->config->datadir, ctx->fault)) {
-		context_log_and_clear_fault(ctx, LOG_WARNING);
-		r = context_set_data_tainted(ctx, true);
-	}
-	/* The replication settings are the donor's. */
-	return r ? r : context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
-}
-
-/*
- * A newly installed full copy has no binary log, so the server gets its position and binlog state
- * before it follows a primary.
- */
-static int set_gtids_from_full_copy(struct context *ctx)
-{
-	AUTO_RECORD struct record copied = RECORD_INIT;
-	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_CLOSE int dir = -1;
-	const char *datadir = ctx->config->datadir, *history, *position;
-	int r = untrusted_dir_open(datadir, &dir);
-
-	if (!r)
-		r = untrusted_dir_read_file(dir, STAGING_COPY_INFO_FILE, RECORD_FILE_SIZE_MAX,
-					    &text);
-	if (!r)
-		r = record_parse_kv(&copied, text.data, text.length);
-	if (r == -ENOENT)
-		return 0;
-	if (r)
-		return fault_set_errno(ctx->fault, r, "%s/" STAGING_COPY_INFO_FILE, datadir);
-	history = record_get(&copied, "lineage");
-	position = record_get(&copied, "position");
-	if (ctx->dialect->flavour == GTID_MYSQL)
-		r = adopt_cloned_data(ctx);
-	else
-		r = gtid_reset_history(ctx, history ? history : "", position ? position : "");
-	if (!r)
-		r = events_adopt_full_copy(ctx);
-	if (r || !unlinkat(dir, STAGING_COPY_INFO_FILE, 0))
-		return r;
-	return fault_set_errno(ctx->fault, -errno, "cannot remove %s/" STAGING_COPY_INFO_FILE,
-			       datadir);
-}
-
 int standby_adopt_running_server(struct context *ctx)
 {
 	int r = standby_read_repl_state(ctx);
@@ -145,7 +93,7 @@ int standby_finish_start(struct context *ctx)
 	if (!r && uses_elections)
 		r = gtid_reset_resume(ctx);
 	if (!r && uses_elections)
-		r = set_gtids_from_full_copy(ctx);
+		r = full_copy_set_gtids(ctx);
 	if (!r)
 		r = context_read_server_status(ctx);
 	if (!r && uses_elections)
@@ -211,7 +159,7 @@ static int wait_until(struct context *ctx, bool (*holds)(const struct context *)
 	int r = context_read_server_status(ctx);
 
 	while (!r && !holds(ctx) && !deadline_passed(&wait)) {
-		(void)poll(NULL, 0, FOLLOW_POLL_INTERVAL_MS);
+		context_pause(FOLLOW_POLL_INTERVAL_MS);
 		r = context_read_server_status(ctx);
 	}
 	return r;
@@ -369,7 +317,7 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
 	if (errant)
 		r = dual_rejoin_require_drained_primary(ctx, theirs);
 	if (errant && !r)
-		r = context_execute(ctx, "SET GLOBAL relay_log_purge=0");
+		r = server_set_may_vote(ctx, false);
 	if (errant && !r)
 		r = errant_rollback(ctx, theirs);
 	return r ? r :
@@ -400,7 +348,7 @@ static int follow_await_semisync_admission(struct context *ctx, const struct ser
 				ctx, -EAGAIN,
 				"waiting for primary %s to admit this node as a replica",
 				ctx->repl.primary);
-		(void)poll(NULL, 0, SEMISYNC_ADMISSION_POLL_INTERVAL_MS);
+		context_pause(SEMISYNC_ADMISSION_POLL_INTERVAL_MS);
 		r = context_read_repl_state(ctx);
 	}
 	if (r || ctx->repl.epoch == epoch)
@@ -471,10 +419,11 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 }
 
 /*
- * Starts replication with `statement`, and waits for the connection. A receiver that cannot reach
+ * Starts the threads, and waits for the connection. A receiver that cannot reach
  * the primary keeps trying, which is not a failure of this node.
  */
-static int follow_start_replication(struct context *ctx, const char *statement, bool acknowledges)
+static int follow_start_replication(struct context *ctx, enum replica_threads threads,
+				    bool acknowledges)
 {
 	const struct server_status *status = &ctx->status;
 	const bool was_refused = status->io_errno == IO_ERRNO_SOURCE_FATAL;
@@ -482,7 +431,7 @@ static int follow_start_replication(struct context *ctx, const char *statement, 
 
 	impairment_withdraw(ctx);
 	if (!r)
-		r = context_execute(ctx, "%s", statement);
+		r = replica_start_threads(ctx, threads);
 	if (!r)
 		r = wait_until(ctx, receiver_connect_ended, FOLLOW_CONNECT_TIMEOUT_MS);
 	if (!r && was_refused) /* the receiver shows as running until the refusal arrives */
@@ -545,7 +494,7 @@ static int follow_after_verification(struct context *ctx, const struct config_no
 		r = context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 	if (!r)
 		r = verify_and_change_source(ctx, primary);
-	return r ? r : follow_start_replication(ctx, ctx->dialect->start_replica, false);
+	return r ? r : follow_start_replication(ctx, REPLICA_BOTH_THREADS, false);
 }
 
 /*
@@ -592,7 +541,7 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		if (!r && ctx->data_only_suspected && ctx->policy.rollback == ROLLBACK_RUN)
 			return follow_after_verification(ctx, primary, &theirs);
 		return r ? r :
-			   follow_start_replication(ctx, ctx->dialect->start_replica,
+			   follow_start_replication(ctx, REPLICA_BOTH_THREADS,
 						    may_acknowledge_commits(ctx));
 	}
 	if (status->receiving && status->semisync_replica == may_acknowledge_commits(ctx))
@@ -600,8 +549,7 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
 	return r ? r :
-		   follow_start_replication(ctx, ctx->dialect->start_io_thread,
-					    may_acknowledge_commits(ctx));
+		   follow_start_replication(ctx, REPLICA_RECEIVER, may_acknowledge_commits(ctx));
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
@@ -611,31 +559,6 @@ static bool primary_refused_empty_replica(const struct context *ctx)
 
 	return status->io_errno == IO_ERRNO_SOURCE_FATAL && !status->executed_gtids.range_count &&
 	       !status->receiving && ctx->datadir_state.repl.epoch == ctx->repl.epoch;
-}
-
-/*
- * Waits for the first event from the primary. The server shows a receiver as connected as soon as
- * it has sent its request, which the primary may still refuse. After the first event it shows the
- * name of the primary's log.
- */
-static int follow_await_first_event(struct context *ctx)
-{
-	const struct deadline wait = deadline_capped(&ctx->deadline, FOLLOW_CONNECT_TIMEOUT_MS);
-	int r = 0;
-
-	while (!r && ctx->status.receiving && !deadline_passed(&wait)) {
-		AUTO_ROWS struct rows rows = ROWS_INIT;
-		const char *log;
-
-		r = context_query(ctx, &rows, "%s", ctx->dialect->replica_status_query);
-		log = rows_get(&rows, 0, "Master_Log_File");
-		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
-		if (r || !log || *log)
-			break;
-		(void)poll(NULL, 0, FOLLOW_POLL_INTERVAL_MS);
-		r = context_read_server_status(ctx);
-	}
-	return r;
 }
 
 /* `result` is 0, an enum divergence or -errno. */
@@ -665,7 +588,7 @@ enum follow_result follow_primary(struct context *ctx, const struct config_node 
 	if (!primary_refused_empty_replica(ctx)) {
 		r = follow_set_up_replication(ctx, primary);
 		if (!r && !ctx->status.executed_gtids.range_count)
-			r = follow_await_first_event(ctx);
+			r = replica_await_first_event(ctx, FOLLOW_CONNECT_TIMEOUT_MS);
 	}
 	if ((r >= 0 || r == -EIO) && primary_refused_empty_replica(ctx))
 		r = context_fail(

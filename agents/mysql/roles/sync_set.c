@@ -7,43 +7,13 @@
 
 #include "mysql/roles/dual.h"
 
-#include <errno.h>
-#include <unistd.h>
-
-#include "base/untrusted_dir.h"
-
-/* If the index is missing, a restart could not use the files either. */
-static int sync_logs(struct context *ctx, enum logfile_kind kind)
-{
-	struct logfile_access logs;
-	int r = context_locate_logs(ctx, kind, &logs);
-
-	if (!r && *logs.index_path)
-		r = logfile_sync_all(&logs, ctx->fault);
-	if (r != -ENOENT)
-		return r;
-	context_log_and_clear_fault(ctx, LOG_WARNING);
-	return 0;
-}
-
 static int stop_receiver_and_sync_relay_log(struct context *ctx)
 {
 	int r = replica_stop_receiver(ctx);
 
 	if (!r)
-		r = sync_logs(ctx, LOGFILE_RELAY);
-	return r ? r : replica_sync_info_files(ctx);
-}
-
-static int sync_data_filesystem(struct context *ctx)
-{
-	AUTO_CLOSE int dir = -1;
-	int r = untrusted_dir_open(ctx->config->datadir, &dir);
-
-	if (!r && syncfs(dir) < 0)
-		r = -errno;
-	return fault_set_errno(ctx->fault, r, "cannot sync the filesystem of %s",
-			       ctx->config->datadir);
+		r = durability_sync_logs(ctx, LOGFILE_RELAY);
+	return r ? r : durability_sync_info_files(ctx);
 }
 
 /* A server that is being promoted has applied its relay log, and receives nothing. */
@@ -55,13 +25,13 @@ static int sync_acknowledged_commits(struct context *ctx)
 	if (!has_relay_log && ctx->status.commits_are_durable)
 		return 0;
 	if (!ctx->sql) /* only the server knows where its logs are */
-		return sync_data_filesystem(ctx);
+		return durability_sync_filesystem(ctx);
 	if (has_relay_log)
 		r = stop_receiver_and_sync_relay_log(ctx);
 	if (r || ctx->status.commits_are_durable)
 		return r;
-	r = sync_logs(ctx, LOGFILE_BINARY);
-	return r ? r : context_execute(ctx, "FLUSH LOCAL ENGINE LOGS");
+	r = durability_sync_logs(ctx, LOGFILE_BINARY);
+	return r ? r : durability_flush_redo_log(ctx);
 }
 
 int sync_set_store(struct context *ctx, const struct repl_state *next)

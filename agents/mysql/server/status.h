@@ -17,7 +17,7 @@ struct sql_connection;
 /* With WHERE instead of LIKE, MariaDB would wait for any account statement, even a stalled one. */
 #define SHOW_STATUS_LIKE "SHOW GLOBAL STATUS LIKE '%s'"
 
-/* A source with this host counts as none; see dual_conflict_set_placeholder_source(). */
+/* A source with this host counts as none; see replica_set_placeholder_source(). */
 #define PLACEHOLDER_SOURCE_HOST "quorate-conflict-v1.invalid"
 
 #define STATUS_LAG_UNKNOWN (-1)

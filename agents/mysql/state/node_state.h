@@ -151,7 +151,7 @@ struct dual_record {
 
 void dual_record_load(const char *instance, struct dual_record *ret_record);
 
-/* Appends the other node's last list of scheduled events (roles/events.c). */
+/* Appends the other node's last list of scheduled events (operations/events.c). */
 void dual_record_load_peer_events(const char *instance, struct buf *list);
 
 #define DUAL_KEY_SINGLE_ADDRESS "single_address"

@@ -76,7 +76,7 @@ struct repl_state {
 	/* The position that the next primary must contain; may be "". */
 	char promotion_min_position[REPL_STATE_FIELD_MAX];
 	long long promotion_min_transactions;	    /* its size, if only a part of it fits; or 0 */
-	char disabled_events[REPL_STATE_FIELD_MAX]; /* see roles/events.c; "" if unknown */
+	char disabled_events[REPL_STATE_FIELD_MAX]; /* see operations/events.c; "" if unknown */
 	enum repl_conflict conflict;
 	/* The last epoch whose primary was promoted with tables that may differ from its position; or 0. */
 	long long unproven_epoch;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Passes requests for row checksums from a replica's repair to the primary's watcher, whose child computes
- * them, and passes the answers back (roles/row_comparison.c). The watcher does not read their content.
+ * them, and passes the answers back (operations/row_comparison.c). The watcher does not read their content.
  *
  * A message is a line on both control sockets and between the watchers: "checksum KIND RECIPIENT CONTENT".
  * It waits at its recipient until a process takes it. A sender has one request outstanding, and repeats

@@ -8,7 +8,7 @@
  * rollback.c removes them from a running server.
  */
 
-#include "mysql/roles/errant.h"
+#include "mysql/operations/errant.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -25,7 +25,7 @@
 
 #include "base/file.h"
 #include "base/untrusted_dir.h"
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #define BINLOG_INDEX_PATH_FILE "quorate.binlog" /* holds the path of the binary log's index */
 #define ERRANT_FILE_COUNTER_MAX 99		/* a counter in their names tells them apart */

@@ -8,7 +8,7 @@
  * has moved, and spares the clients of the others.
  */
 
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #include <errno.h>
 #include <linux/netlink.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* Inspects and disconnects the clients of the local server, and sets whether their commits wait. */
 
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -11,7 +11,7 @@
  * Instead of keys, it may have the bounds of a range of the first column.
  */
 
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 
 #include <errno.h>
 #include <inttypes.h>

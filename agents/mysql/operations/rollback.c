@@ -5,7 +5,7 @@
  * the primary (rollback.h). Anything else needs a full copy.
  */
 
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -17,9 +17,9 @@
 
 #include "base/num.h"
 #include "base/untrusted_dir.h"
-#include "mysql/roles/errant.h"
+#include "mysql/operations/errant.h"
 #include "mysql/copy/staging.h"
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 #include "mysql/server/process.h"
 
 #define MARIADB_CLIENT "/usr/bin/mariadb"
@@ -245,6 +245,21 @@ static void keep_unsaved_commits(struct context *ctx)
 }
 
 /*
+ * Returns whether errant transactions may come from a privileged client that has outlasted the demotion. A job
+ * that connects for each statement is rarely seen, but its commits are, until this node follows a primary.
+ */
+static bool demotion_has_left_a_writer(const struct context *ctx)
+{
+	const char *position = run_record_get(ctx->call, demotion_position);
+	AUTO_GTID struct gtid_set final = GTID_SET_INIT(ctx->status.executed_gtids.flavour);
+
+	if (run_record_get(ctx->call, had_privileged_client))
+		return true;
+	return position && ctx->datadir_state.server_state == STATE_PRIMARY &&
+	       !gtid_parse(&final, position) && !gtid_contains(&final, &ctx->status.executed_gtids);
+}
+
+/*
  * Undoes the errant row changes and removes them from the history. The data stays tainted unless the
  * touched rows then equal the primary's.
  *
@@ -255,7 +270,7 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 {
 	struct context *ctx = e->ctx;
 	AUTO_TOUCHED_ROWS struct touched_rows touched = {.table_count = 0};
-	const bool may_recur = e->tail_scan.extra_trx_count > 1 || demote_has_left_a_writer(ctx);
+	const bool may_recur = e->tail_scan.extra_trx_count > 1 || demotion_has_left_a_writer(ctx);
 	int r = errant_require_no_writer(ctx, may_recur ? WRITER_QUIET_PERIOD_MS : 0);
 
 	if (!r)
@@ -538,7 +553,7 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	AUTO_ERRANT_BINLOGS struct errant_binlogs e = {.ctx = ctx, .datadir_fd = -1};
 	const bool committed_since_stop = has_committed_since_clean_stop(ctx) ||
 					  replica_has_run_outside_cluster(ctx);
-	const bool committed_since_demotion = demote_has_left_a_writer(ctx);
+	const bool committed_since_demotion = demotion_has_left_a_writer(ctx);
 	bool may_change_data;
 	int r;
 

@@ -5,7 +5,7 @@
  * of an event differ between equal servers, and are left out.
  */
 
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/roles/incomplete_transaction.h"
+#include "mysql/operations/incomplete_transaction.h"
 
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
 
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #define COORDINATOR_TIMEOUT_MS 500 /* for it to reach the end of the relay log */
 #define COORDINATOR_POLL_INTERVAL_MS 2

@@ -13,7 +13,7 @@
  * The first answers are collected before the flashback, so a primary that gives none leaves the data as it is.
  */
 
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -22,7 +22,7 @@
 
 #include "base/line.h"
 #include "base/num.h"
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 #include "mysql/watcher_client.h"
 
 #define MESSAGE_FORMAT_VERSION "1"

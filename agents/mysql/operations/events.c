@@ -14,7 +14,7 @@
  * authority enables those on the other's list, and the other disables its own.
  */
 
-#include "mysql/roles/dual.h"
+#include "mysql/operations/operations.h"
 
 #include <errno.h>
 #include <inttypes.h>

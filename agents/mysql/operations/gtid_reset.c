@@ -8,10 +8,11 @@
  * taint replaces that content, and an earlier release ignores it; both lead to a full copy.
  */
 
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #include <errno.h>
 #include <poll.h>
+#include <string.h>
 
 #include "base/untrusted_dir.h"
 
@@ -205,4 +206,50 @@ int gtid_reset_resume(struct context *ctx)
 		r = reset_under_marker(ctx, record_get(&marker, MARKER_HISTORY),
 				       record_get(&marker, MARKER_POSITION), logged);
 	return r ? r : context_read_server_status(ctx);
+}
+
+/* MySQL: a reset of the GTIDs leaves the applier's position in the source's binary log intact. */
+static bool applier_has_reached_end_of_relay_log(const struct rows *channel)
+{
+	const char *read_file = rows_get_or_empty(channel, 0, "Source_Log_File");
+
+	return *read_file &&
+	       !strcmp(read_file, rows_get_or_empty(channel, 0, "Relay_Source_Log_File")) &&
+	       rows_number(channel, 0, "Exec_Source_Log_Pos", -1) ==
+		       rows_number(channel, 0, "Read_Source_Log_Pos", 0);
+}
+
+int gtid_reset_restore_executed(struct context *ctx)
+{
+	AUTO_GTID struct gtid_set lost = GTID_SET_INIT(GTID_MYSQL);
+	AUTO_GTID struct gtid_set applied = GTID_SET_INIT(GTID_MYSQL);
+	AUTO_ROWS struct rows channel = ROWS_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	int r;
+
+	if (!context_is_dual_primary(ctx) || ctx->dialect->flavour != GTID_MYSQL)
+		return 0;
+	/* In this order, because transactions that arrive in between must not count as applied. */
+	r = context_read_server_status(ctx);
+	if (!r)
+		r = context_query(ctx, &channel, "%s", ctx->dialect->replica_status_query);
+	if (r)
+		return r;
+	/*
+	 * The relay log can be newer than the watermark. With a backlog, only this node's own transactions,
+	 * which the other primary returns, are known to have been executed.
+	 */
+	r = gtid_copy(&applied, &ctx->status.received_gtids);
+	if (!applier_has_reached_end_of_relay_log(&channel))
+		status_filter_by_uuid(&applied, ctx->status.server_id_or_uuid, true);
+	if (r || gtid_parse(&lost, ctx->datadir_required_gtids.position) ||
+	    gtid_merge(&lost, &applied) || gtid_subtract(&lost, &ctx->status.executed_gtids, &lost))
+		return fault_no_memory(ctx->fault);
+	if (!lost.range_count)
+		return 0;
+	buf_adds(&text, "+");
+	gtid_print(&lost, &text);
+	if (buf_error(&text))
+		return fault_no_memory(ctx->fault);
+	return context_execute_with_literal(ctx, "SET GLOBAL gtid_purged=", text.data);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Replica operations on the local server: stop the receiver, apply the relay logs, and fetch
- * missing transactions from another replica.
+ * Replica operations on the local server: set the source, and start and stop the receiver and the
+ * applier.
  *
  * MariaDB purges relay logs whenever START SLAVE finds both threads stopped. So the applier is
  * started before the receiver is stopped, and relay logs from before a restart are replayed from
@@ -9,18 +9,14 @@
  * context_read_server_status(). The agent owns only the default channel, which has no name.
  */
 
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/untrusted_dir.h"
-#include "mysql/roles/dual.h"
-#include "mysql/roles/incomplete_transaction.h"
+#include "mysql/operations/incomplete_transaction.h"
 #include "mysql/server/log_tail.h"
 #include "mysql/server/process.h"
 #include "mysql/slave_pos_table.h"
@@ -30,7 +26,6 @@
 
 #define RECEIVER_EXIT_TIMEOUT_MS 20
 #define RECEIVER_POLL_INTERVAL_MS 4
-#define GTID_WAIT_TIMEOUT_MS 1000
 #define BACKUP_LOCK_POLL_INTERVAL_MS 20
 #define SQL_BACKUP_LOCK_ERROR 3857    /* ER_RPL_CANT_STOP_REPLICA_WHILE_LOCKED_BACKUP */
 #define SQL_RELAY_LOG_INIT_ERROR 1872 /* ER_REPLICA_AM_INIT_REPOSITORY */
@@ -153,26 +148,6 @@ int replica_set_semisync(struct context *ctx, bool acknowledges)
 			       ctx->dialect->semisync_replica_prefix, acknowledges);
 }
 
-static int sync_datadir_file(struct context *ctx, const char *name)
-{
-	AUTO_CLOSE int dir = -1, fd = -1;
-	int r = untrusted_dir_open(ctx->config->datadir, &dir);
-
-	if (!r)
-		fd = openat(dir, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	if (!r && (fd < 0 || fsync(fd) < 0))
-		r = -errno;
-	return fault_set_errno(ctx->fault, r == -ENOENT ? 0 : r, "cannot sync %s/%s",
-			       ctx->config->datadir, name);
-}
-
-int replica_sync_info_files(struct context *ctx)
-{
-	const int r = sync_datadir_file(ctx, "master.info");
-
-	return r ? r : sync_datadir_file(ctx, "relay-log.info");
-}
-
 int replica_change_source(struct context *ctx, const struct config_node *node,
 			  const struct gtid_set *theirs)
 {
@@ -189,7 +164,7 @@ int replica_change_source(struct context *ctx, const struct config_node *node,
 		if (!r)
 			r = replica_configure_source(ctx, node);
 	}
-	if (!r && replica_sync_info_files(ctx))
+	if (!r && durability_sync_info_files(ctx))
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	return r;
 }
@@ -244,15 +219,6 @@ int replica_stop_receiver(struct context *ctx)
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->stop_io_thread);
 	return r ? r : context_read_server_status(ctx);
-}
-
-/* Records the position that the applier is working toward, so that later actions can resume waiting. */
-static void replica_record_target_position(struct context *ctx, const struct gtid_set *position)
-{
-	AUTO_FREE char *text = gtid_text(position);
-
-	if (text)
-		run_record_store(ctx->call, catch_up_position, text);
 }
 
 /* Reads the number of parallel appliers. */
@@ -364,10 +330,8 @@ static int start_replay_from_relay_files(struct context *ctx)
 		return r;
 	r = log_scan_unapplied(&relay, &logs, &ctx->status.executed_gtids,
 			       &ctx->status.binlog_state, ctx->fault);
-	if (r == -ENOENT) { /* the remaining files may continue after a gap */
-		context_log_and_clear_fault(ctx, LOG_WARNING);
-		return watermark_mark_relay_log_lost(ctx);
-	}
+	if (r == -ENOENT) /* the remaining files may continue after a gap */
+		return -ENOLINK;
 	if (r == -ENOTUNIQ)
 		return DIVERGED_ERRANT;
 	if (r || !relay.extra_trx_count)
@@ -396,11 +360,8 @@ static int start_replay_from_relay_files(struct context *ctx)
 	return 0;
 }
 
-/*
- * Restores the durability that an earlier release has relaxed, and flushes what was applied meanwhile.
- * LOCAL keeps the FLUSH from becoming an errant transaction.
- */
-static int replica_restore_durability(struct context *ctx)
+/* LOCAL keeps the FLUSH from becoming an errant transaction. */
+int replica_restore_durability(struct context *ctx)
 {
 	const long long sync_binlog = run_record_get(ctx->call, saved_sync_binlog);
 	const long long flush_log = run_record_get(ctx->call, saved_flush_log_at_commit);
@@ -420,34 +381,6 @@ static int replica_restore_durability(struct context *ctx)
 	run_record_store(ctx->call, saved_sync_binlog, RUN_RECORD_UNSET);
 	run_record_store(ctx->call, saved_flush_log_at_commit, RUN_RECORD_UNSET);
 	return 0;
-}
-
-bool replica_replay_pending(const struct context *ctx)
-{
-	return run_record_get(ctx->call, saved_applier_threads) >= 0;
-}
-
-bool replica_catch_up_pending(const struct context *ctx)
-{
-	return replica_replay_pending(ctx) || run_record_get(ctx->call, catch_up_position);
-}
-
-long long replica_unapplied_count(const struct context *ctx)
-{
-	const char *target = run_record_get(ctx->call, catch_up_position);
-	const struct server_status *status = &ctx->status;
-	AUTO_GTID struct gtid_set rest = GTID_SET_INIT(status->executed_gtids.flavour);
-
-	if ((target && gtid_parse(&rest, target)) || gtid_merge(&rest, &status->received_gtids) ||
-	    gtid_subtract(&rest, &status->executed_gtids, &rest))
-		return 1;
-	return (long long)(gtid_count_transactions(&rest) & GTID_NUMBER_MAX);
-}
-
-bool replica_has_data_error(const struct server_status *status, enum data_consistency consistency)
-{
-	return status->has_source && !status->applying && status_has_data_error(status) &&
-	       !status->errant_count && consistency != DATA_ERRANT && consistency != DATA_TAINTED;
 }
 
 /*
@@ -531,49 +464,10 @@ int replica_stop_replication(struct context *ctx)
 }
 
 /*
- * Waits until `wanted` is applied, in short intervals to detect a stopped applier early. Ignores
- * locally written transactions, which no applier delivers. Returns -EINPROGRESS after
- * ctx->apply_timeout_ms.
+ * A restored MySQL backup has no relay logs, which is not an error here: the comparison with the watermark
+ * shows whether it lacks transactions.
  */
-static int replica_await_position(struct context *ctx, const struct gtid_set *wanted, bool receives)
-{
-	const struct deadline limit = deadline_capped(&ctx->deadline, ctx->apply_timeout_ms);
-	AUTO_GTID struct gtid_set position = GTID_SET_INIT(wanted->flavour);
-	int r = gtid_subtract(wanted, &ctx->status.executed_gtids, &position);
-
-	while (!r) {
-		r = context_await_position(ctx, NULL, &position, GTID_WAIT_TIMEOUT_MS);
-		if (r != -ETIMEDOUT || deadline_passed(&ctx->deadline))
-			break;
-		*ctx->fault = FAULT_INIT;
-		r = context_read_server_status(ctx);
-		/* If the server stalled on a busy disk, the timeout has closed the connection. */
-		if (r == -ETIMEDOUT && !deadline_passed(&ctx->deadline)) {
-			*ctx->fault = FAULT_INIT;
-			r = context_connect_read_status(ctx, process_find(ctx->config));
-		}
-		if (!r && ctx->may_disconnect_clients)
-			r = sessions_kill_all_to_unblock(ctx);
-		if (!r && !ctx->status.applying)
-			r = context_fail(ctx, -EIO, "the applier has stopped: %s",
-					 ctx->status.last_repl_error);
-		else if (!r && receives && !ctx->status.receiving &&
-			 !ctx->status.receiver_connecting)
-			r = context_fail(ctx, -EIO, "the receiver has stopped: %s",
-					 ctx->status.last_repl_error);
-		else if (!r && deadline_left_ms(&limit) < GTID_WAIT_TIMEOUT_MS / 2)
-			r = context_fail(ctx, -EINPROGRESS, "the relay log is still being applied");
-	}
-	if (r == -EINPROGRESS)
-		replica_record_target_position(ctx, &position);
-	return r;
-}
-
-/*
- * Starts applying the relay logs. A restored MySQL backup has none, which is not an error here: the
- * comparison with the watermark shows whether it lacks transactions.
- */
-static int replica_start_applier(struct context *ctx)
+int replica_start_replay(struct context *ctx)
 {
 	int r;
 
@@ -588,151 +482,23 @@ static int replica_start_applier(struct context *ctx)
 	return 0;
 }
 
-/*
- * Prepares a delayed replica for applying its relay log now. On MariaDB, replication is stopped,
- * and the replay that follows removes the delay. On MySQL this fails, because removing the delay
- * would discard the relay log.
- */
-static int stop_delayed_replication(struct context *ctx)
+/* After the first event, the server shows the name of the source's log. */
+int replica_await_first_event(struct context *ctx, long long ms)
 {
-	int r;
+	const struct deadline wait = deadline_capped(&ctx->deadline, ms);
+	int r = 0;
 
-	if (!ctx->status.has_apply_delay ||
-	    gtid_contains(&ctx->status.executed_gtids, &ctx->status.received_gtids))
-		return 0;
-	if (ctx->dialect->flavour != GTID_MARIADB)
-		return context_fail(ctx, DIVERGED_RELAY_LOG,
-				    "cannot apply the relay log: a replication delay is set");
-	r = context_execute(ctx, "%s", ctx->dialect->stop_replica);
-	return r ? r : context_read_server_status(ctx);
-}
+	while (!r && ctx->status.receiving && !deadline_passed(&wait)) {
+		AUTO_ROWS struct rows rows = ROWS_INIT;
+		const char *log;
 
-/* For callers that have no remedy for a divergence. */
-static int divergence_as_error(int result)
-{
-	return result > 0 ? -ENOTRECOVERABLE : result;
-}
-
-static int catch_up_or_diverge(struct context *ctx)
-{
-	const char *target = run_record_get(ctx->call, catch_up_position);
-	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(ctx->dialect->flavour);
-	int r = replica_restore_durability(ctx);
-
-	if (r)
-		return r;
-	/* During a replay or a fetch, the server does not show where its work ends. */
-	if (target && (replica_replay_pending(ctx) || ctx->status.receiving))
-		r = gtid_parse(&wanted, target);
-	if (r || gtid_merge(&wanted, &ctx->status.received_gtids))
-		return context_fail(ctx, DIVERGED_RELAY_LOG,
-				    "the GTID positions of the server contradict each other");
-	if (gtid_contains(&ctx->status.executed_gtids, &wanted))
-		return 0;
-	return replica_await_position(ctx, &wanted, false);
-}
-
-int replica_catch_up(struct context *ctx)
-{
-	return divergence_as_error(catch_up_or_diverge(ctx));
-}
-
-int replica_drop_stale_relay_log(struct context *ctx)
-{
-	int r;
-
-	if (!dual_rejoin_relay_log_is_stale(ctx))
-		return 0;
-	r = replica_require_space(ctx);
-	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->reset_replica_all);
-	/* The other node returns this node's GTIDs, so gtid_slave_pos can include discarded ones. */
-	if (!r && ctx->dialect->flavour == GTID_MARIADB)
-		r = context_execute(ctx, "SET GLOBAL gtid_slave_pos=@@global.gtid_binlog_pos");
-	return r ? r : context_read_server_status(ctx);
-}
-
-/*
- * The relay log may drop or alter one of the applier's own tables. The first attempt may only reveal that, so a second one
- * without progress is needed to give up.
- */
-static int start_applier_and_catch_up(struct context *ctx)
-{
-	for (int stalls = 0;;) {
-		const uint64_t before = gtid_count_transactions(&ctx->status.executed_gtids);
-		int r = ctx->status.applying ? 0 : replica_start_applier(ctx);
-
-		if (!r)
-			r = catch_up_or_diverge(ctx);
-		stalls += gtid_count_transactions(&ctx->status.executed_gtids) == before;
-		if (r != -EIO || !status_stopped_at_applier_table(&ctx->status) || stalls > 1)
-			return r;
-		context_log_and_clear_fault(ctx, LOG_INFO);
+		r = context_query(ctx, &rows, "%s", ctx->dialect->replica_status_query);
+		log = rows_get(&rows, 0, "Master_Log_File");
+		/* MySQL lacks Master_Log_File; its next monitor notices a replication error. */
+		if (r || !log || *log)
+			break;
+		(void)poll(NULL, 0, RECEIVER_POLL_INTERVAL_MS);
+		r = context_read_server_status(ctx);
 	}
-}
-
-int replica_apply_relay_log_or_diverge(struct context *ctx)
-{
-	int r = replica_drop_stale_relay_log(ctx);
-
-	if (!r)
-		r = stop_delayed_replication(ctx);
-	if (r)
-		return r;
-	if (ctx->status.errant_count && !ctx->status.applying)
-		return context_fail(
-			ctx, DIVERGED_ERRANT,
-			"cannot apply the relay log: errant transactions were written on this replica");
-	if (!ctx->status.applying) /* the relay log itself shows what is left */
-		run_record_update(ctx->call, catch_up_position, NULL);
-	if (!ctx->status.has_source)
-		return replica_restore_durability(ctx);
-	r = start_applier_and_catch_up(ctx);
-	if (r)
-		return r;
-	r = replica_stop_replication(ctx);
-	/* A backup keeps the idle applier running until a promotion, which a pending catch-up prevents. */
-	if (r == -EAGAIN)
-		run_record_update(ctx->call, catch_up_position, NULL);
-	return r;
-}
-
-int replica_apply_relay_log(struct context *ctx)
-{
-	return divergence_as_error(replica_apply_relay_log_or_diverge(ctx));
-}
-
-int replica_fetch_from_voter(struct context *ctx, const struct config_node *voter,
-			     const struct gtid_set *position)
-{
-	/*
-	 * A server accepts transactions with its own server_id only as a semi-synchronous replica.
-	 * No primary relies on its acknowledgements during an election.
-	 */
-	int r = replica_set_semisync(ctx, true);
-
-	if (!r)
-		r = replica_enforce_commit_order(ctx, position);
-	if (!r)
-		r = replica_change_source(ctx, voter,
-					  context_mode(ctx)->has_linear_history ? NULL : position);
-	if (!r)
-		r = context_execute(ctx, "%s", ctx->dialect->start_replica);
-	if (!r)
-		r = replica_await_position(ctx, position, true);
-	return r ? r : replica_stop_replication(ctx);
-}
-
-int replica_publish_may_vote(struct context *ctx)
-{
-	/* During a replay, the server's position does not include the rest of the relay log. */
-	const bool is_replaying = replica_replay_pending(ctx) && replica_unapplied_count(ctx);
-	/* The rest then consists of transactions of the other primary, which has them anyway. */
-	const bool has_conflict = eligibility_stopped_at_conflict(ctx);
-	const bool may_vote = eligibility_may_vote(ctx) && (!is_replaying || has_conflict);
-	const int r = context_execute(ctx, "SET GLOBAL relay_log_purge=%d", may_vote);
-
-	if (!r)
-		ctx->status.may_vote = may_vote;
 	return r;
 }

@@ -10,13 +10,13 @@
  * verification is simply repeated.
  */
 
-#include "mysql/roles/rollback.h"
+#include "mysql/operations/rollback.h"
 
 #include <errno.h>
 #include <string.h>
 
 #include "mysql/copy/staging.h"
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 /* A schema change on the primary can spoil an attempt. */
 #define VERIFICATION_ATTEMPTS_MAX 3

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "mysql/roles/fingerprint.h"
+#include "mysql/operations/fingerprint.h"
 
 #include "base/hash.h"
-#include "mysql/roles/roles.h"
+#include "mysql/operations/operations.h"
 
 /* A start must not read a large database. Both limits select the same tables in equal data. */
 #define HASHED_TABLES_MAX 200
