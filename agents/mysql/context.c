@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "base/secret.h"
 #include "base/untrusted_dir.h"
@@ -31,25 +30,6 @@ int context_read_repl_password(struct context *ctx)
 	return 0;
 }
 
-static void load_markers_from(struct context *ctx, int dir)
-{
-	ctx->data_tainted = dir >= 0 && datadir_has_marker(dir, DATA_TAINTED_MARKER_FILE);
-	ctx->data_unproven = dir >= 0 && datadir_has_marker(dir, DATA_UNPROVEN_MARKER_FILE);
-	ctx->data_only_suspected = (ctx->data_tainted || ctx->data_unproven) &&
-				   (!ctx->data_tainted ||
-				    datadir_marker_is_suspicion(dir, DATA_TAINTED_MARKER_FILE)) &&
-				   (!ctx->data_unproven ||
-				    datadir_marker_is_suspicion(dir, DATA_UNPROVEN_MARKER_FILE));
-}
-
-void context_load_markers(struct context *ctx)
-{
-	AUTO_CLOSE int dir = -1;
-
-	if (!untrusted_dir_open(ctx->config->datadir, &dir))
-		load_markers_from(ctx, dir);
-}
-
 /* A missing or unreadable state file is treated as that of a new node. */
 void context_load_state(struct context *ctx)
 {
@@ -65,7 +45,7 @@ void context_load_state(struct context *ctx)
 		ctx->datadir_state = (struct node_state){.server_state = STATE_DOWN};
 	if (!context_uses_elections(ctx))
 		return;
-	load_markers_from(ctx, dir);
+	doubt_load(ctx);
 	watermark_load(&ctx->datadir_required_gtids, ctx->call->instance);
 	if (context_is_dual_primary(ctx))
 		dual_record_load(ctx->call->instance, &ctx->dual);
@@ -205,52 +185,9 @@ const struct replication_mode *context_mode(const struct context *ctx)
 	return context_is_dual_primary(ctx) ? &dual_primary : &single_primary;
 }
 
-/* NULL removes the marker. */
-static int store_taint(struct context *ctx, const char *content)
-{
-	AUTO_CLOSE int dir = -1;
-	int r = untrusted_dir_open(ctx->config->datadir, &dir);
-
-	if (!r)
-		r = content ? untrusted_dir_replace_file(dir, DATA_TAINTED_MARKER_FILE, content,
-							 strlen(content)) :
-			      untrusted_dir_remove_entry(dir, DATA_TAINTED_MARKER_FILE);
-	if (!r && !content && fsync(dir) < 0)
-		r = -errno;
-	if (!r)
-		load_markers_from(ctx, dir);
-	return fault_set_errno(ctx->fault, r,
-			       "cannot create or remove quorate.tainted in data directory %s",
-			       ctx->config->datadir);
-}
-
-int context_set_data_tainted(struct context *ctx, bool tainted)
-{
-	return store_taint(ctx, tainted ? "" : NULL);
-}
-
-int context_suspect_data(struct context *ctx)
-{
-	context_load_markers(ctx);
-	return ctx->data_tainted ? 0 : store_taint(ctx, SUSPICION_MARKER_HEADER);
-}
-
 void context_alert_data_loss(struct context *ctx, const char *message)
 {
 	context_log(ctx, LOG_ERR, "%s", message);
 	if (data_loss_alert_save(ctx->call->instance, message))
 		context_log(ctx, LOG_ERR, "cannot store that alert in /var/lib/quorate");
-}
-
-struct crash_check context_crash_check(const struct context *ctx)
-{
-	return (struct crash_check){.datadir = ctx->config->datadir,
-				    .call = ctx->call,
-				    .deadline = &ctx->deadline,
-				    .fault = ctx->fault,
-				    .datadir_state = &ctx->datadir_state,
-				    .watermark = &ctx->datadir_required_gtids,
-				    .dual_primary = context_is_dual_primary(ctx),
-				    .sql = ctx->sql,
-				    .status = &ctx->status};
 }

@@ -7,7 +7,7 @@
 
 #include "base/fault.h"
 #include "mysql/config.h"
-#include "mysql/crash_check.h"
+#include "mysql/state/doubt.h"
 #include "mysql/mode.h"
 #include "mysql/policy.h"
 #include "mysql/server/binlog.h"
@@ -39,10 +39,8 @@ struct context {
 	const struct dialect *dialect;
 	struct server_status status;	 /* from context_read_server_status() */
 	struct node_state datadir_state; /* from quorate.state */
-	bool data_tainted;		 /* see context_set_data_tainted() */
-	bool data_unproven;		 /* see crash_check.h */
-	bool data_only_suspected; /* one of these two is set, and their markers are suspicions */
-	struct dual_record dual;  /* zeroed with a single primary */
+	struct doubt doubt;
+	struct dual_record dual; /* zeroed with a single primary */
 	/* The position that the data must contain; loaded before `status`, so never newer. */
 	struct gtid_watermark datadir_required_gtids;
 	/* The replication state: the local copy, or the cluster's after context_read_repl_state(). */
@@ -113,20 +111,6 @@ bool context_is_dual_primary(const struct context *ctx);
 /* Returns the properties of the configured mode, which common code tests instead of the mode. */
 const struct replication_mode *context_mode(const struct context *ctx);
 
-/*
- * Durably creates or removes quorate.tainted in the data directory. It records that the tables may
- * differ from the GTID history: transactions were filtered, skipped or applied without being logged,
- * or a flashback was interrupted. Returns 0, or -errno with the fault set.
- */
-int context_set_data_tainted(struct context *ctx, bool tainted);
-#define DATA_TAINTED_MARKER_FILE "quorate.tainted"
-
-/* Taints the data on a suspicion (operations/verification.c), unless it is tainted already. */
-int context_suspect_data(struct context *ctx);
-
-/* Reloads data_tainted, data_unproven and data_only_suspected. */
-void context_load_markers(struct context *ctx);
-
 /* Logs the message, and stores it with data_loss_alert_save(). */
 void context_alert_data_loss(struct context *ctx, const char *message);
 
@@ -136,8 +120,38 @@ void context_alert_data_loss(struct context *ctx, const char *message);
 /* Returns whether the server that `status` describes has `node` (may be NULL) as its source. */
 bool replicates_from(const struct server_status *status, const struct config_node *node);
 
-/* Returns the argument for the functions of crash_check.h, which points into the context. */
-struct crash_check context_crash_check(const struct context *ctx);
+/* context_doubt.c: functions return 0, or -errno with the fault set ---------------------------- */
+
+void doubt_load(struct context *ctx);
+void doubt_load_kind(struct context *ctx, enum doubt_kind kind);
+
+/*
+ * Logs the cause and stores it durably. A suspicion does not replace another cause of its kind. `detail` is a
+ * line for the administrator, or NULL. If the marker cannot be written, the doubt lasts until the next load.
+ */
+int doubt_raise(struct context *ctx, enum doubt_cause cause, const char *detail);
+
+/* Raises the cause for the duration of a step, and logs nothing. `notes`, or NULL, let another process resume it. */
+int doubt_begin_step(struct context *ctx, enum doubt_cause cause, const struct record *notes);
+
+/* Reads the notes of an interrupted step. Returns false if there are none. */
+bool doubt_load_notes(const struct context *ctx, struct record *notes);
+
+/* Durably ends the doubt of that kind. */
+int doubt_settle(struct context *ctx, enum doubt_kind kind);
+
+/*
+ * A data error proves that a replica has differed from the primary. Its applier can pass the error because the
+ * rows were corrected, but also because the transaction was skipped, or applied in IDEMPOTENT mode. Only a
+ * comparison tells these apart. The server forgets the error when replication starts, so it is recorded.
+ *
+ * The first function returns whether ctx->status shows an error that the second must record. `stopped` is a later
+ * status: one reads the position before the error, so only a second shows where the applier has stopped. The third
+ * turns the record into CAUSE_PASSED_DATA_ERROR once the applier has passed that position.
+ */
+bool doubt_has_new_data_error(const struct context *ctx);
+int doubt_record_data_error(struct context *ctx, const struct server_status *stopped);
+int doubt_detect_passed_data_error(struct context *ctx);
 
 /* context_server.c ----------------------------------------------------------------------------- */
 

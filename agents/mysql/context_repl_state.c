@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "mysql/crash_check.h"
 #include "base/untrusted_dir.h"
 #include "cluster/pacemaker.h"
 

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "mysql/data_error.h"
+#include "mysql/crash_check.h"
 #include "mysql/server/buried_errant.h"
 #include "mysql/server/settings.h"
 
@@ -122,41 +122,48 @@ bool context_has_buried_errant(const struct context *ctx, const struct server_st
 }
 
 /* A restart erases the applier's error and removes a filter, but not their effect. */
-static bool status_shows_differing_tables(const struct context *ctx)
+static enum doubt_cause taint_shown_by_status(const struct context *ctx)
 {
 	const struct server_status *status = &ctx->status;
-	const bool filters = status->has_repl_filter && (status->applying || status->receiving);
 
-	return filters || status_applied_but_not_binlogged(status) ||
-	       context_has_buried_errant(ctx, NULL);
+	if (status->has_repl_filter && (status->applying || status->receiving))
+		return CAUSE_FILTER;
+	if (status_applied_but_not_binlogged(status))
+		return CAUSE_UNLOGGED_CHANGE;
+	return context_has_buried_errant(ctx, NULL) ? CAUSE_HIDDEN_ERRANT : CAUSE_NONE;
+}
+
+static int track_data_error(struct context *ctx)
+{
+	AUTO_STATUS struct server_status stopped = {.lag_s = 0};
+	int r;
+
+	if (!ctx->status.read_only || !context_mode(ctx)->has_linear_history)
+		return 0;
+	if (!doubt_has_new_data_error(ctx))
+		return doubt_detect_passed_data_error(ctx);
+	r = context_query_status(ctx, &stopped, ctx->dialect, ctx->sql, &ctx->deadline);
+	return r ? r : doubt_record_data_error(ctx, &stopped);
 }
 
 int context_read_server_status(struct context *ctx)
 {
-	const struct crash_check check = context_crash_check(ctx);
-	struct server_status *status = &ctx->status;
-	const bool was_unproven = ctx->data_unproven;
-	int r = context_query_local_status(ctx);
+	const int r = context_query_local_status(ctx);
+	enum doubt_cause taint;
 
 	if (r)
 		return r;
-	ctx->dialect = dialect_for_semisync_plugins(ctx->dialect, status->legacy_semisync_plugins);
-	if (status_shows_differing_tables(ctx) && !ctx->data_tainted &&
-	    context_uses_elections(ctx) && context_set_data_tainted(ctx, true))
+	ctx->dialect =
+		dialect_for_semisync_plugins(ctx->dialect, ctx->status.legacy_semisync_plugins);
+	taint = taint_shown_by_status(ctx);
+	if (taint && !doubt_prevents_vote(&ctx->doubt) && context_uses_elections(ctx) &&
+	    doubt_raise(ctx, taint, NULL))
 		context_log_and_clear_fault(ctx, LOG_ERR);
 	if (!context_uses_replication(ctx))
 		return 0;
-	if (data_error_track(ctx))
+	if (track_data_error(ctx))
 		context_log_and_clear_fault(ctx, LOG_ERR);
-	r = crash_check_running_server(&check, &ctx->data_unproven);
-	if (was_unproven || ctx->data_unproven) {
-		const bool unproven = ctx->data_unproven; /* also if its marker cannot be written */
-
-		context_load_markers(ctx);
-		ctx->data_only_suspected &= unproven == ctx->data_unproven;
-		ctx->data_unproven = unproven;
-	}
-	return r;
+	return crash_check_running_server(ctx);
 }
 
 void context_resolve_log_path(const struct context *ctx, const char *name, char path[PATH_MAX])

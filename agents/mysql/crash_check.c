@@ -16,22 +16,20 @@
 
 #define DEFAULT_TEMP_TABLESPACE "ibtmp1"
 #define PROC_STAT_FIELDS_BEFORE_START_TIME 20 /* from the end of the command's name */
-#define QUERY_SERVER(check, rows, ...)                                                             \
-	sql_query((check)->sql, (check)->deadline, (check)->fault, rows, __VA_ARGS__)
 
-static int crash_check_fail(const struct crash_check *check, int error)
+static int crash_check_fail(const struct context *ctx, int error)
 {
-	return fault_set_errno(check->fault, error, "cannot check %s for an unclean stop",
-			       check->datadir);
+	return fault_set_errno(ctx->fault, error, "cannot check %s for an unclean stop",
+			       ctx->config->datadir);
 }
 
 /* The marker only leads to an alert, so a failure does not stop the server. */
-static void mark_run_outside_cluster(const struct crash_check *check, int dir)
+static void mark_run_outside_cluster(const struct context *ctx, int dir)
 {
-	if (check->datadir_state->repl.epoch &&
+	if (ctx->datadir_state.repl.epoch &&
 	    untrusted_dir_replace_file(dir, RAN_OUTSIDE_MARKER_FILE, "", 0))
-		log_line(&check->call->log, LOG_WARNING,
-			 "cannot record that a server has run outside the cluster");
+		context_log(ctx, LOG_WARNING,
+			    "cannot record that a server has run outside the cluster");
 }
 
 /* While no server is running ------------------------------------------------------------------- */
@@ -56,12 +54,12 @@ void crash_check_after_stop(const char *datadir, pid_t server)
  * Describes a run that has no record, from the watermark. Returns -ENOENT if that is exact, as
  * after a stop, or belongs to other files.
  */
-static int infer_unrecorded_run(const struct crash_check *check, struct server_run *run)
+static int infer_unrecorded_run(const struct context *ctx, struct server_run *run)
 {
-	const struct gtid_watermark *mark = check->watermark;
+	const struct gtid_watermark *mark = &ctx->datadir_required_gtids;
 	char id[DATADIR_IDENTITY_SIZE];
 
-	datadir_identity(check->datadir, id);
+	datadir_identity(ctx->config->datadir, id);
 	if (!mark->damaged && (!mark->position || strcmp(mark->datadir_id, id) != 0))
 		return -ENOENT;
 	*run = (struct server_run){.durability = DURABILITY_UNKNOWN,
@@ -71,26 +69,26 @@ static int infer_unrecorded_run(const struct crash_check *check, struct server_r
 	return 0;
 }
 
-int crash_check_before_start(const struct crash_check *check)
+int crash_check_before_start(struct context *ctx)
 {
 	AUTO_CLOSE int dir = -1;
 	struct server_run run;
 	int r;
 
-	if (untrusted_dir_open(check->datadir, &dir))
+	if (untrusted_dir_open(ctx->config->datadir, &dir))
 		return 0; /* the start reports that */
 	r = server_run_load(&run, dir);
 	/* The agent removes the record after its own clean stop, so this was another server's. */
 	if (!r && run_has_ended_cleanly(&run, dir))
-		mark_run_outside_cluster(check, dir);
+		mark_run_outside_cluster(ctx, dir);
 	if (r == -ENOENT)
-		r = infer_unrecorded_run(check, &run);
+		r = infer_unrecorded_run(ctx, &run);
 	if (r || run.crashed)
-		return crash_check_fail(check, r == -ENOENT ? 0 : r);
+		return crash_check_fail(ctx, r == -ENOENT ? 0 : r);
 	if (run_has_ended_cleanly(&run, dir))
-		return crash_check_fail(check, untrusted_dir_remove_entry(dir, SERVER_RUN_FILE));
+		return crash_check_fail(ctx, untrusted_dir_remove_entry(dir, SERVER_RUN_FILE));
 	run.crashed = true;
-	return crash_check_fail(check, server_run_save(&run, dir));
+	return crash_check_fail(ctx, server_run_save(&run, dir));
 }
 
 /* While a server is running -------------------------------------------------------------------- */
@@ -103,9 +101,9 @@ static enum durability server_durability(const struct server_status *status)
 }
 
 /* Fills in all but the temporary tablespace. Returns 0 or -ESRCH. */
-static int describe_current_run(const struct crash_check *check, struct server_run *run)
+static int describe_current_run(const struct context *ctx, struct server_run *run)
 {
-	const pid_t server = sql_server_pid(check->sql);
+	const pid_t server = sql_server_pid(ctx->sql);
 	AUTO_BUF struct buf text = BUF_INIT;
 	const char *field = proc_read(server, "stat", &text) ? NULL : strrchr(text.data, ')');
 	long long ticks;
@@ -115,7 +113,7 @@ static int describe_current_run(const struct crash_check *check, struct server_r
 	if (!field)
 		return -ESRCH;
 	ticks = strtoll(field, NULL, 10);
-	*run = (struct server_run){.durability = server_durability(check->status)};
+	*run = (struct server_run){.durability = server_durability(&ctx->status)};
 	(void)snprintf(run->process_id, sizeof(run->process_id), "%d:%lld", server, ticks);
 	read_boot_id(run->boot_id);
 	run->started_at_ms = clock_ms(CLOCK_REALTIME) - clock_ms(CLOCK_BOOTTIME) +
@@ -129,8 +127,7 @@ static bool is_same_run(const struct server_run *a, const struct server_run *b)
 }
 
 /* Only MariaDB's applier stores its position in the transactions that it commits. */
-static int query_engine_position(const struct crash_check *check, int dir,
-				 enum engine_position *ret_position)
+static int query_engine_position(struct context *ctx, int dir, enum engine_position *ret_position)
 {
 	AUTO_GTID struct gtid_set applied = GTID_SET_INIT(GTID_MARIADB);
 	AUTO_GTID struct gtid_set logged = GTID_SET_INIT(GTID_MARIADB);
@@ -138,13 +135,13 @@ static int query_engine_position(const struct crash_check *check, int dir,
 	int r;
 
 	*ret_position = ENGINE_POSITION_UNKNOWN;
-	if (check->status->executed_gtids.flavour != GTID_MARIADB || check->status->applying ||
-	    check->datadir_state->server_state != STATE_REPLICATING || check->dual_primary ||
+	if (ctx->status.executed_gtids.flavour != GTID_MARIADB || ctx->status.applying ||
+	    ctx->datadir_state.server_state != STATE_REPLICATING || context_is_dual_primary(ctx) ||
 	    faccessat(dir, "mysql/gtid_slave_pos.ibd", F_OK, 0) < 0)
 		return 0;
-	r = QUERY_SERVER(check, &rows,
-			 "SELECT @@global.gtid_slave_pos AS applied, "
-			 "@@global.gtid_binlog_pos AS logged, @@global.server_id AS id");
+	r = context_query(ctx, &rows,
+			  "SELECT @@global.gtid_slave_pos AS applied, "
+			  "@@global.gtid_binlog_pos AS logged, @@global.server_id AS id");
 	if (!r && !gtid_parse(&applied, rows_get_or_empty(&rows, 0, "applied")) &&
 	    !gtid_parse(&logged, rows_get_or_empty(&rows, 0, "logged")))
 		*ret_position = engine_position_compare(&applied, &logged,
@@ -153,82 +150,77 @@ static int query_engine_position(const struct crash_check *check, int dir,
 }
 
 /* MySQL's crash recovery completes them from the binary log. */
-static int query_prepared_xa_transactions(const struct crash_check *check, bool *ret_found)
+static int query_prepared_xa_transactions(struct context *ctx, bool *ret_found)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const bool mariadb = check->status->executed_gtids.flavour == GTID_MARIADB;
-	const int r = mariadb ? QUERY_SERVER(check, &rows, "XA RECOVER") : 0;
+	const bool mariadb = ctx->status.executed_gtids.flavour == GTID_MARIADB;
+	const int r = mariadb ? context_query(ctx, &rows, "XA RECOVER") : 0;
 
 	*ret_found = rows_count(&rows) > 0;
 	return r;
 }
 
-static int mark_unproven(const struct crash_check *check, int dir, bool suspicion,
-			 const char *reason, const char *detail)
+static int raise_doubt(struct context *ctx, enum doubt_cause cause, const char *reason,
+		       const char *detail)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	log_line(&check->call->log, LOG_WARNING,
-		 "the tables may differ from the binary log, because %s%s%s", reason,
-		 *detail ? ": " : "", detail);
-	buf_addf(&text, "%s%s%s%s\n", suspicion ? SUSPICION_MARKER_HEADER : "", reason,
-		 *detail ? ": " : "", detail);
-	return crash_check_fail(check, untrusted_dir_replace_file(dir, DATA_UNPROVEN_MARKER_FILE,
-								  text.data, text.length));
+	buf_addf(&text, "%s%s%s", reason, *detail ? ": " : "", detail);
+	return doubt_raise(ctx, cause, text.data);
 }
 
 /* Aria's crash recovery modifies the tables too, so this runs after it. */
-static int evaluate_unclean_stop(const struct crash_check *check, int dir,
-				 const struct server_run *ended, const struct server_run *current)
+static int evaluate_unclean_stop(struct context *ctx, int dir, const struct server_run *ended,
+				 const struct server_run *current)
 {
 	struct unclean_stop stop = {.rebooted = strcmp(ended->boot_id, current->boot_id) != 0,
 				    .durability = ended->durability,
 				    .configured_durability = current->durability};
 	char table[TABLE_FILE_NAME_SIZE];
 	const char *doubt;
-	int r = query_engine_position(check, dir, &stop.engine_position);
+	int r = query_engine_position(ctx, dir, &stop.engine_position);
 
 	if (!r)
-		r = query_prepared_xa_transactions(check, &stop.has_prepared_xa_transactions);
+		r = query_prepared_xa_transactions(ctx, &stop.has_prepared_xa_transactions);
 	if (r)
 		return r;
 	r = find_unprotected_file(dir, EMPTY_DEFINITION, ended->started_at_ms, table);
 	stop.has_empty_definition = *table;
 	doubt = unclean_stop_doubt(&stop);
 	if (!r && doubt)
-		return mark_unproven(check, dir, false, doubt, table);
+		return raise_doubt(ctx, CAUSE_UNCLEAN_STOP, doubt, table);
 	if (!r)
 		r = find_unprotected_file(dir, NONTRANSACTIONAL_DATA, ended->started_at_ms, table);
-	/* A suspicion must not replace the marker of an earlier stop. */
-	if (r || !*table || datadir_has_marker(dir, DATA_UNPROVEN_MARKER_FILE))
-		return crash_check_fail(check, r);
-	return mark_unproven(check, dir, true, "a non-transactional table was written", table);
+	if (r || !*table)
+		return crash_check_fail(ctx, r);
+	return raise_doubt(ctx, CAUSE_NONTRANSACTIONAL_WRITE,
+			   "a non-transactional table was written", table);
 }
 
 /*
  * Writing the redo log at each commit costs little without a sync, and makes a process crash safe.
  * live_settings_correct() would come too late: the run's record keeps the lowest durability that was seen.
  */
-static void stop_delaying_redo_writes(const struct crash_check *check, struct server_run *run)
+static void stop_delaying_redo_writes(struct context *ctx, struct server_run *run)
 {
 	if (run->durability != DURABILITY_NONE)
 		return;
-	log_line(
-		&check->call->log, LOG_WARNING,
+	context_log(
+		ctx, LOG_WARNING,
 		"changing innodb_flush_log_at_trx_commit from 0 to 2, so that a crash of the server loses no commit");
-	if (!QUERY_SERVER(check, NULL, "SET GLOBAL innodb_flush_log_at_trx_commit=2"))
+	if (!context_query(ctx, NULL, "SET GLOBAL innodb_flush_log_at_trx_commit=2"))
 		run->durability = DURABILITY_PROCESS_CRASH;
 	else
-		log_line(&check->call->log, LOG_WARNING, "%s", check->fault->reason);
-	*check->fault = FAULT_INIT;
+		context_log(ctx, LOG_WARNING, "%s", ctx->fault->reason);
+	*ctx->fault = FAULT_INIT;
 }
 
-static int query_temp_tablespace(const struct crash_check *check, struct server_run *run)
+static int query_temp_tablespace(struct context *ctx, struct server_run *run)
 {
 	AUTO_ROWS struct rows rows = ROWS_INIT;
-	const int r = QUERY_SERVER(check, &rows,
-				   "SELECT @@global.innodb_data_home_dir AS home, "
-				   "@@global.innodb_temp_data_file_path AS files");
+	const int r = context_query(ctx, &rows,
+				    "SELECT @@global.innodb_data_home_dir AS home, "
+				    "@@global.innodb_temp_data_file_path AS files");
 	const char *home = rows_get(&rows, 0, "home"),
 		   *files = rows_get_or_empty(&rows, 0, "files");
 
@@ -238,85 +230,71 @@ static int query_temp_tablespace(const struct crash_check *check, struct server_
 }
 
 /* A full disk must not fail a running server. Without a record, the watermark reveals a crash. */
-static void save_run_or_warn(const struct crash_check *check, int dir, const struct server_run *run)
+static void save_run_or_warn(const struct context *ctx, int dir, const struct server_run *run)
 {
 	const int r = server_run_save(run, dir);
 
 	if (r)
-		log_line(&check->call->log, LOG_WARNING, "cannot write %s/" SERVER_RUN_FILE ": %s",
-			 check->datadir, strerror(-r));
+		context_log(ctx, LOG_WARNING, "cannot write %s/" SERVER_RUN_FILE ": %s",
+			    ctx->config->datadir, strerror(-r));
 }
 
 /*
  * Brings the record up to date. A record of another process counts as an unclean stop: if the server
  * was restarted outside the cluster, nothing shows how that process ended.
  */
-static int update_recorded_run(const struct crash_check *check, int dir, struct server_run *current)
+static int update_recorded_run(struct context *ctx, int dir, struct server_run *current)
 {
 	AUTO_CLOSE int lock = -1;
 	struct server_run recorded;
-	int r = statedir_lock(check->call->instance, check->deadline, &lock);
+	int r = statedir_lock(ctx->call->instance, &ctx->deadline, &lock);
 
 	if (r == -ETIMEDOUT) /* any other error is of /var/lib/quorate, which this does not need */
-		return crash_check_fail(check, r);
+		return crash_check_fail(ctx, r);
 	r = server_run_load(&recorded, dir);
 	if (r && r != -ENOENT)
-		return crash_check_fail(check, r);
+		return crash_check_fail(ctx, r);
 	if (!r && is_same_run(&recorded, current)) {
 		if (current->durability < recorded.durability) {
 			recorded.durability = current->durability;
-			save_run_or_warn(check, dir, &recorded);
+			save_run_or_warn(ctx, dir, &recorded);
 		}
 		return 0;
 	}
-	if (!process_started_by_agent(sql_server_pid(check->sql)))
-		mark_run_outside_cluster(check, dir);
+	if (!process_started_by_agent(sql_server_pid(ctx->sql)))
+		mark_run_outside_cluster(ctx, dir);
 	/* Data that have never replicated in this cluster are the administrator's. */
-	r = !r && check->datadir_state->repl.epoch ?
-		    evaluate_unclean_stop(check, dir, &recorded, current) :
+	r = !r && ctx->datadir_state.repl.epoch ?
+		    evaluate_unclean_stop(ctx, dir, &recorded, current) :
 		    0;
 	if (!r)
-		r = query_temp_tablespace(check, current);
+		r = query_temp_tablespace(ctx, current);
 	if (r)
 		return r;
 	(void)unlinkat(dir, SERVER_RUN_FILE, 0); /* even if there is no space for the new one */
-	stop_delaying_redo_writes(check, current);
-	save_run_or_warn(check, dir, current);
+	stop_delaying_redo_writes(ctx, current);
+	save_run_or_warn(ctx, dir, current);
 	return 0;
 }
 
-int crash_check_running_server(const struct crash_check *check, bool *ret_unproven)
+int crash_check_running_server(struct context *ctx)
 {
 	AUTO_CLOSE int dir = -1;
 	struct server_run current, recorded;
-	int r = untrusted_dir_open(check->datadir, &dir);
+	int r = untrusted_dir_open(ctx->config->datadir, &dir);
 
 	if (!r)
-		r = describe_current_run(check, &current);
+		r = describe_current_run(ctx, &current);
 	if (r)
-		return crash_check_fail(check, r);
+		return crash_check_fail(ctx, r);
 	if (server_run_load(&recorded, dir) || !is_same_run(&recorded, &current) ||
 	    current.durability < recorded.durability)
-		r = update_recorded_run(check, dir, &current);
-	*ret_unproven = datadir_has_marker(dir, DATA_UNPROVEN_MARKER_FILE);
-	if (r || *ret_unproven || !status_has_corruption_error(check->status))
+		r = update_recorded_run(ctx, dir, &current);
+	doubt_load_kind(ctx, DOUBT_UNPROVEN);
+	if (r || doubt_suggests_damage(&ctx->doubt) || !status_has_corruption_error(&ctx->status))
 		return r;
 	/* A restart erases the error. Until then, each call tries again to write the marker. */
-	*ret_unproven = true;
-	if (mark_unproven(check, dir, false, "a table is corrupt", check->status->last_repl_error))
-		*check->fault = FAULT_INIT;
+	if (raise_doubt(ctx, CAUSE_CORRUPTION, "a table is corrupt", ctx->status.last_repl_error))
+		*ctx->fault = FAULT_INIT;
 	return 0;
-}
-
-int crash_check_accept_data(const struct crash_check *check)
-{
-	AUTO_CLOSE int dir = -1;
-	int r = untrusted_dir_open(check->datadir, &dir);
-
-	if (!r)
-		r = untrusted_dir_remove_entry(dir, DATA_UNPROVEN_MARKER_FILE);
-	if (!r && fsync(dir) < 0)
-		r = -errno;
-	return fault_set_errno(check->fault, r, "cannot remove %s/" DATA_UNPROVEN_MARKER_FILE,
-			       check->datadir);
 }

@@ -83,8 +83,10 @@ static int observe_server(struct observation *o)
 	if (o->trigger != TRIGGER_OTHER_ACTION && context_uses_elections(ctx))
 		r = watcher_client_query_server(ctx->call, &wait, o->server_pid, &ctx->status);
 	o->watcher_answered = r != -ESRCH;
-	if (o->watcher_answered)
+	if (o->watcher_answered) {
+		doubt_load(ctx); /* the poll that has answered may have raised one */
 		return r;
+	}
 	*ctx->fault = FAULT_INIT;
 	return context_connect_read_status_within(ctx, o->server_pid, deadline_left_ms(&wait));
 }
@@ -526,7 +528,7 @@ static int do_keep_or_cancel_copy(struct observation *o)
 	struct context *ctx = &o->ctx;
 	const struct instance_facts facts = observation_facts(o);
 	const bool needed = !decide_may_discard_data(&facts) ||
-			    (ctx->data_unproven && !ctx->data_tainted &&
+			    (doubt_spares_logs(&ctx->doubt) &&
 			     node_names_has(&ctx->repl.ack_nodes, ctx->local_node));
 
 	if (ctx->repl.election_forced || (needed && (o->primary_reports_not_writable ||

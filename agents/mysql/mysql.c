@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "mysql/check_host.h"
+#include "mysql/crash_check.h"
 #include "mysql/decide.h"
 #include "mysql/monitor.h"
 #include "mysql/paths.h"

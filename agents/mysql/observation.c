@@ -115,7 +115,7 @@ static void add_server_and_data(struct instance_facts *f, const struct observati
 	f->disk_full = o->disk_full;
 	f->statedir_is_read_only = o->statedir_is_read_only;
 	f->data_consistency = o->data_consistency;
-	f->data_unproven = ctx->data_unproven;
+	f->data_unproven = doubt_suggests_damage(&ctx->doubt);
 	f->may_lack_commits = ctx->datadir_state.may_lack_commits;
 	f->has_errant = status->errant_count;
 	f->gtids_inconsistent = status->gtids_inconsistent;

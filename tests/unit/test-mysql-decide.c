@@ -355,7 +355,7 @@ static void test_unproven_replica_is_unreadable_and_copied_despite_a_data_error(
 	struct call call;
 
 	describe(&o, &call, &config, &(struct row){.trigger = TRIGGER_MONITOR});
-	o.ctx.data_unproven = true;
+	o.ctx.doubt.causes[DOUBT_UNPROVEN] = CAUSE_UNCLEAN_STOP;
 	o.data_consistency = DATA_UNPROVEN;
 	assert_int_equal(readability(&o, ROLE_STANDBY_DEGRADED), READABLE_NO);
 	assert_int_equal(score(&o, ROLE_STANDBY_DEGRADED), SCORE_LAST_RESORT);

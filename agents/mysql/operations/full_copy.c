@@ -17,7 +17,7 @@ static int adopt_cloned_data(struct context *ctx)
 
 	if (table_files_check_copyable(ctx->config, ctx->config->datadir, ctx->fault)) {
 		context_log_and_clear_fault(ctx, LOG_WARNING);
-		r = context_set_data_tainted(ctx, true);
+		r = doubt_raise(ctx, CAUSE_INCOMPLETE_CLONE, NULL);
 	}
 	/* The replication settings are the donor's. */
 	return r ? r : replica_remove_source(ctx);

@@ -14,8 +14,6 @@
 #include <poll.h>
 #include <string.h>
 
-#include "base/untrusted_dir.h"
-
 #define SQL_SYNTAX_ERROR 1064
 #define RESET_ATTEMPTS_MAX 20
 #define RESET_RETRY_INTERVAL_MS 50
@@ -35,23 +33,13 @@ static int save_marker(struct context *ctx, const char *history, const char *pos
 		       const char *previous)
 {
 	AUTO_RECORD struct record marker = RECORD_INIT;
-	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_CLOSE int dir = -1;
-	int r;
 
 	if (record_set(&marker, RECORD_VERSION_KEY, MARKER_FORMAT_VERSION) ||
 	    record_set(&marker, MARKER_HISTORY, history) ||
 	    record_set(&marker, MARKER_POSITION, position) ||
-	    record_set(&marker, MARKER_PREVIOUS, previous) || record_format_kv(&marker, &text))
+	    record_set(&marker, MARKER_PREVIOUS, previous))
 		return fault_no_memory(ctx->fault);
-	r = untrusted_dir_open(ctx->config->datadir, &dir);
-	if (!r)
-		r = untrusted_dir_replace_file(dir, DATA_TAINTED_MARKER_FILE, text.data,
-					       text.length);
-	if (!r)
-		ctx->data_tainted = true;
-	return fault_set_errno(ctx->fault, r, "cannot write %s/" DATA_TAINTED_MARKER_FILE,
-			       ctx->config->datadir);
+	return doubt_begin_step(ctx, CAUSE_GTID_RESET, &marker);
 }
 
 /*
@@ -113,7 +101,7 @@ static int reset_under_marker(struct context *ctx, const char *history, const ch
 		r = save_marker(ctx, history, position, NULL);
 	if (!r)
 		r = set_history(ctx, history, position);
-	return r ? r : context_set_data_tainted(ctx, false);
+	return r ? r : doubt_settle(ctx, DOUBT_TAINTED);
 }
 
 int gtid_reset_history(struct context *ctx, const char *history, const char *position)
@@ -123,7 +111,7 @@ int gtid_reset_history(struct context *ctx, const char *history, const char *pos
 
 	if (r)
 		return r;
-	if (ctx->data_tainted) {
+	if (doubt_prevents_vote(&ctx->doubt)) {
 		r = delete_logs(ctx);
 		return r ? r : set_history(ctx, history, position);
 	}
@@ -166,20 +154,6 @@ static bool position_belongs_to_reset(const struct context *ctx, const struct re
 	       position_ends_history(&logged, record_get(marker, MARKER_HISTORY));
 }
 
-/* Returns whether the marker exists and describes a reset. */
-static bool load_marker(const struct context *ctx, struct record *marker)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_CLOSE int dir = -1;
-
-	if (untrusted_dir_open(ctx->config->datadir, &dir) ||
-	    untrusted_dir_read_file(dir, DATA_TAINTED_MARKER_FILE, RECORD_FILE_SIZE_MAX, &text) ||
-	    record_parse_kv(marker, text.data, text.length))
-		return false;
-	return record_has_file_format(marker, MARKER_FORMAT_VERSION) &&
-	       record_get(marker, MARKER_HISTORY);
-}
-
 int gtid_reset_resume(struct context *ctx)
 {
 	AUTO_RECORD struct record marker = RECORD_INIT;
@@ -187,7 +161,7 @@ int gtid_reset_resume(struct context *ctx)
 	const char *logged;
 	int r;
 
-	if (!ctx->data_tainted || !load_marker(ctx, &marker))
+	if (!doubt_load_notes(ctx, &marker) || !record_get(&marker, MARKER_HISTORY))
 		return 0;
 	r = query_logged_position(ctx, &rows);
 	if (r)
@@ -198,7 +172,7 @@ int gtid_reset_resume(struct context *ctx)
 			ctx, LOG_WARNING,
 			"cannot resume the reset of the GTID history: the position has changed to %.200s",
 			logged);
-		return context_set_data_tainted(ctx, true);
+		return doubt_raise(ctx, CAUSE_GTID_RESET, NULL);
 	}
 	context_log(ctx, LOG_NOTICE, "resuming an interrupted reset of the GTID history");
 	r = replica_require_space(ctx);

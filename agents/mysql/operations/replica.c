@@ -271,7 +271,8 @@ int replica_flag_unlogged_change(struct context *ctx)
 	long long appliers = 0;
 	int r = 0;
 
-	if (ctx->status.errant_count && !ctx->data_tainted && ctx->dialect->flavour == GTID_MARIADB)
+	if (ctx->status.errant_count && !doubt_prevents_vote(&ctx->doubt) &&
+	    ctx->dialect->flavour == GTID_MARIADB)
 		r = may_have_restarted_since_errant(ctx);
 	if (r <= 0)
 		return r;
@@ -286,10 +287,8 @@ int replica_flag_unlogged_change(struct context *ctx)
 	else if (!pending.first_irreversible_ordinal ||
 		 pending.first_irreversible_ordinal > (uint64_t)(appliers ? appliers : 1))
 		return 0;
-	context_log(
-		ctx, LOG_WARNING,
-		"a full copy is needed: the server restarted with errant transactions, and may have applied a change from its relay log without logging it");
-	return context_set_data_tainted(ctx, true);
+	return doubt_raise(ctx, CAUSE_UNLOGGED_CHANGE,
+			   "the server restarted with errant transactions");
 }
 
 int replica_enforce_commit_order(struct context *ctx, const struct gtid_set *position)

@@ -15,6 +15,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "mysql/crash_check.h"
 #include "base/num.h"
 #include "base/untrusted_dir.h"
 #include "mysql/operations/errant.h"
@@ -173,7 +174,7 @@ static int errant_run_flashback(struct errant_binlogs *e)
 	if (r == -EAGAIN)
 		return r;
 	if (!r)
-		r = context_set_data_tainted(ctx, true);
+		r = doubt_begin_step(ctx, CAUSE_ROLLBACK, NULL);
 	if (!r)
 		r = errant_execute_script(ctx, script);
 	return r ? errant_fail_rollback(ctx) : 0;
@@ -297,7 +298,7 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 			keep_unsaved_commits(ctx);
 		return errant_fail_rollback(ctx);
 	}
-	return context_set_data_tainted(ctx, false);
+	return doubt_settle(ctx, DOUBT_TAINTED);
 }
 
 static int errant_remove_tail(struct errant_binlogs *e, const struct server_status *primary,

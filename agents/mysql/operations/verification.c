@@ -41,9 +41,14 @@ bool verification_is_possible(const struct context *ctx, const struct server_sta
 {
 	const struct server_status *status = &ctx->status;
 
-	return ctx->data_only_suspected && context_mode(ctx)->has_linear_history &&
+	return doubt_comparison(&ctx->doubt) && context_mode(ctx)->has_linear_history &&
 	       !status->has_repl_filter && !status_applied_but_not_binlogged(status) &&
 	       !status_has_errant(status, primary);
+}
+
+static bool compares_everything(const struct context *ctx)
+{
+	return doubt_comparison(&ctx->doubt) != COMPARE_NONTRANSACTIONAL;
 }
 
 /* The server lists only the objects that an account may see, so a comparison could pass for lack of privileges. */
@@ -86,14 +91,14 @@ static int select_doubted_tables(struct context *ctx, struct touched_rows *selec
 	AUTO_ROWS struct rows tables = ROWS_INIT;
 	const char *all = ctx->dialect->flavour == GTID_MARIADB ? MARIADB_TABLES : USER_TABLES;
 	int r = context_query(ctx, &tables, TABLES_QUERY "%s ORDER BY innodb DESC",
-			      ctx->data_tainted ? all : NONTRANSACTIONAL_TABLES);
+			      compares_everything(ctx) ? all : NONTRANSACTIONAL_TABLES);
 
 	for (size_t i = 0; !r && i < rows_count(&tables); i++) {
 		const char *database = rows_get_or_empty(&tables, i, "db");
 		const char *table = rows_get_or_empty(&tables, i, "name");
 		const bool innodb = rows_is_true(&tables, i, "innodb");
 
-		if (ctx->data_unproven && !innodb)
+		if (doubt_suggests_damage(&ctx->doubt) && !innodb)
 			r = check_table(ctx, database, table);
 		if (!r)
 			r = touched_rows_add_table(ctx, selected, database, table, !innodb);
@@ -127,7 +132,7 @@ static int compare_catalog(struct context *ctx, const struct server_status *prim
 static int compare_doubted_data(struct context *ctx, const struct server_status *primary)
 {
 	AUTO_TOUCHED_ROWS struct touched_rows selected = {.table_count = 0};
-	int r = ctx->data_tainted ? compare_catalog(ctx, primary) : 0;
+	int r = compares_everything(ctx) ? compare_catalog(ctx, primary) : 0;
 
 	if (!r)
 		r = select_doubted_tables(ctx, &selected);
@@ -161,35 +166,34 @@ static int discard_log_with_gap(struct context *ctx)
 	r = ctx->dialect->flavour == GTID_MARIADB ?
 		    gtid_reset_history(ctx, history.data, position) :
 		    gtid_reset_history(ctx, position, NULL);
-	return r ? r : context_set_data_tainted(ctx, false);
+	return r ? r : doubt_settle(ctx, DOUBT_TAINTED);
 }
 
 /* The comparison can take hours, in which something worse may have been found. */
 static int accept_data(struct context *ctx)
 {
-	const struct crash_check check = context_crash_check(ctx);
-	const bool tainted = ctx->data_tainted, unproven = ctx->data_unproven;
+	const bool tainted = doubt_prevents_vote(&ctx->doubt),
+		   unproven = doubt_suggests_damage(&ctx->doubt);
 	int r = context_read_server_status(ctx);
 
-	context_load_markers(ctx);
-	if (!r &&
-	    (!ctx->data_only_suspected || ctx->status.errant_count || ctx->status.has_repl_filter))
+	doubt_load(ctx);
+	if (!r && (!doubt_comparison(&ctx->doubt) || ctx->status.errant_count ||
+		   ctx->status.has_repl_filter))
 		return context_fail(ctx, -EIO, "the server was changed during the comparison");
 	if (!r && tainted)
 		r = discard_log_with_gap(ctx);
 	if (!r && tainted)
 		r = staging_keep_data(ctx->config, NULL, ctx->fault);
 	if (!r && unproven)
-		r = crash_check_accept_data(&check);
+		r = doubt_settle(ctx, DOUBT_UNPROVEN);
 	return r ? r : context_read_server_status(ctx);
 }
 
 int verification_run(struct context *ctx, const struct server_status *primary)
 {
-	const char *doubt =
-		ctx->data_tainted ?
-			"the tables may differ from the primary's after a data error, a skip or its crash" :
-			"the tables are unproven after an unclean stop";
+	const char *doubt = doubt_message(
+		&ctx->doubt, doubt_prevents_vote(&ctx->doubt) ? DOUBT_TAINTED : DOUBT_UNPROVEN,
+		ADVISE_NOTHING);
 	int r = require_global_privileges(ctx);
 
 	context_log(ctx, LOG_NOTICE, "%s: comparing them with those on %s", doubt,

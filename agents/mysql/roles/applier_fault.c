@@ -85,12 +85,12 @@ int applier_fault_keep_data(struct context *ctx)
 	char cause[STAGING_KEEP_CAUSE_MAX] = "a comparison that did not pass";
 
 	if (ctx->config->resync == RESYNC_NONE || run_record_get(ctx->call, reinit_requested) ||
-	    (ctx->data_unproven && !ctx->data_tainted))
+	    doubt_spares_logs(&ctx->doubt))
 		return 0;
 	if (status_has_data_error(status) && !has_errant)
 		(void)snprintf(cause, sizeof(cause), "error %lld (%.50s)", status->sql_errno,
 			       status_applier_error_summary(status));
-	else if (!ctx->data_tainted || !ctx->data_only_suspected)
+	else if (doubt_comparison(&ctx->doubt) != COMPARE_EVERYTHING)
 		return 0;
 	return staging_keep_data(ctx->config, cause, ctx->fault);
 }

@@ -134,7 +134,7 @@ static int give_up_conflicting_data(struct context *ctx)
 	if (ctx->datadir_state.server_state == STATE_PRIMARY)
 		return ctx->status.has_source ? remove_source(ctx) : 0;
 	if (replica_has_data_error(&ctx->status, eligibility_data_consistency(ctx)))
-		return context_set_data_tainted(ctx, true);
+		return doubt_raise(ctx, CAUSE_WRITE_CONFLICT, NULL);
 	return 0;
 }
 

@@ -99,9 +99,9 @@ struct datadir_facts eligibility_datadir_facts(const struct context *ctx)
 				      .has_errant_gtids = eligibility_errant_count(ctx) > 0};
 	char id[DATADIR_IDENTITY_SIZE];
 
-	facts.data_tainted = ctx->data_tainted || ctx->status.has_repl_filter ||
+	facts.data_tainted = doubt_prevents_vote(&ctx->doubt) || ctx->status.has_repl_filter ||
 			     status_applied_but_not_binlogged(&ctx->status);
-	facts.data_unproven = ctx->data_unproven;
+	facts.data_unproven = doubt_suggests_damage(&ctx->doubt);
 	/* A server that has been verified since its start gets a new watermark instead. */
 	facts.watermark_damaged = mark->damaged && !ctx->status.may_vote &&
 				  context_uses_replication(ctx);
@@ -156,20 +156,21 @@ bool eligibility_only_suspicion_prevents_vote(const struct context *ctx)
 	struct datadir_facts facts = eligibility_datadir_facts(ctx);
 
 	facts.data_tainted = false;
-	return ctx->data_tainted && ctx->data_only_suspected &&
+	return doubt_comparison(&ctx->doubt) == COMPARE_EVERYTHING &&
 	       context_mode(ctx)->has_linear_history && may_vote_with(ctx, facts);
 }
 
 const char *eligibility_data_message(const struct context *ctx, enum data_consistency consistency)
 {
-	if (!ctx->data_only_suspected || !context_mode(ctx)->has_linear_history ||
-	    ctx->status.has_repl_filter)
-		return data_consistency_message(consistency);
-	if (consistency == DATA_TAINTED)
-		return "the tables may differ after a data error, a skip or a primary's crash, and will be compared with those of the primary";
-	if (consistency == DATA_UNPROVEN)
-		return "the tables are unproven after an unclean stop, and will be compared with those of the primary";
-	return data_consistency_message(consistency);
+	const bool compares = doubt_comparison(&ctx->doubt) &&
+			      context_mode(ctx)->has_linear_history && !ctx->status.has_repl_filter;
+	const char *message = NULL;
+
+	if (consistency == DATA_TAINTED || consistency == DATA_UNPROVEN)
+		message = doubt_message(
+			&ctx->doubt, consistency == DATA_TAINTED ? DOUBT_TAINTED : DOUBT_UNPROVEN,
+			compares ? ADVISE_COMPARISON : ADVISE_REBUILD);
+	return message ? message : data_consistency_message(consistency);
 }
 
 bool eligibility_may_lack_relay_log_tail(const struct context *ctx)

@@ -593,12 +593,10 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 /* The new primary's data is authoritative from now on, so only an alert can preserve the doubt. */
 static int promote_accept_unproven_data(struct context *ctx)
 {
-	const struct crash_check check = context_crash_check(ctx);
-
 	context_alert_data_loss(
 		ctx,
 		"this node was promoted after an unclean stop that may have lost changes, because no node had proven data: check its tables");
-	return crash_check_accept_data(&check);
+	return doubt_settle(ctx, DOUBT_UNPROVEN);
 }
 
 /*
@@ -607,7 +605,7 @@ static int promote_accept_unproven_data(struct context *ctx)
  */
 static bool tables_may_differ_from_position(const struct context *ctx)
 {
-	return ctx->data_tainted || (ctx->data_unproven && !ctx->data_only_suspected) ||
+	return doubt_includes_innodb(&ctx->doubt) ||
 	       repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl);
 }
 
@@ -631,7 +629,7 @@ static void keep_unclean_replicas(const struct context *ctx, struct repl_state *
 /* Stores the next epoch. The server can no longer receive or apply anything, so its position is final. */
 static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 {
-	const bool unproven = ctx->data_unproven ||
+	const bool unproven = doubt_suggests_damage(&ctx->doubt) ||
 			      eligibility_data_consistency(ctx) == DATA_UNPROVEN;
 	AUTO_FREE char *logged = gtid_text(&ctx->status.logged_gtids);
 	struct repl_state next;
@@ -656,8 +654,9 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 	}
 	if (!r)
 		r = watermark_set_required_gtids(ctx, &ctx->status, &ctx->status);
-	if (!r && ctx->data_tainted) /* after force-election, this node's data is authoritative */
-		r = context_set_data_tainted(ctx, false);
+	/* After force-election, this node's data is authoritative. */
+	if (!r && doubt_prevents_vote(&ctx->doubt))
+		r = doubt_settle(ctx, DOUBT_TAINTED);
 	if (!r)
 		r = server_set_may_vote(ctx, true);
 	if (!r)

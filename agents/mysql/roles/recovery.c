@@ -16,6 +16,7 @@
 #include <errno.h>
 #include <sys/param.h>
 
+#include "mysql/crash_check.h"
 #include "mysql/roles/dual.h"
 #include "mysql/roles/succession.h"
 #include "mysql/server/process.h"
@@ -143,13 +144,13 @@ int recovery_start_server(struct context *ctx)
 		.report_host = ctx->local_node,
 		.dual_primary_id = config_dual_primary_id(ctx->call, &ctx->nodes, ctx->local_node),
 		.uses_replication = context_uses_replication(ctx)};
-	const struct crash_check check = context_crash_check(ctx);
+
 	int r = recovery_check_space(ctx);
 
 	if (!r)
 		r = dual_rejoin_await_removal(ctx);
 	if (!r && context_uses_replication(ctx))
-		r = crash_check_before_start(&check);
+		r = crash_check_before_start(ctx);
 	if (r)
 		return r;
 	if (settings_read(&options, ctx->config, &ctx->call->deadline, ctx->fault))

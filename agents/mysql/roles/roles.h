@@ -279,7 +279,7 @@ bool eligibility_may_vote(const struct context *ctx);
 /* Returns whether the node could vote if its binary log were not suspected of a gap. */
 bool eligibility_only_suspicion_prevents_vote(const struct context *ctx);
 
-/* Like data_consistency_message(), but advises no rebuild while a comparison can settle the doubt. */
+/* Like data_consistency_message(), but names the cause of a doubt, and whether a comparison can settle it. */
 const char *eligibility_data_message(const struct context *ctx, enum data_consistency consistency);
 bool eligibility_may_lack_relay_log_tail(const struct context *ctx);
 

@@ -261,12 +261,14 @@ static bool may_have_hidden_errant(const struct context *ctx, const struct serve
  */
 static int refuse_if_tables_may_differ(struct context *ctx, const struct server_status *theirs)
 {
-	const bool hidden = !ctx->data_tainted && may_have_hidden_errant(ctx, theirs);
-	int r = hidden ? context_set_data_tainted(ctx, true) : 0;
+	const bool hidden = !doubt_prevents_vote(&ctx->doubt) &&
+			    may_have_hidden_errant(ctx, theirs);
+	int r = hidden ? doubt_raise(ctx, CAUSE_HIDDEN_ERRANT, NULL) : 0;
 	const bool tainted = eligibility_data_consistency(ctx) == DATA_TAINTED;
-	const char *message = data_consistency_message(tainted ? DATA_TAINTED : DATA_UNPROVEN);
+	const char *message = doubt_message(&ctx->doubt, tainted ? DOUBT_TAINTED : DOUBT_UNPROVEN,
+					    ADVISE_REBUILD);
 
-	if (r || (!tainted && !ctx->data_unproven))
+	if (r || (!tainted && !doubt_suggests_damage(&ctx->doubt)))
 		return r;
 	if (verification_is_possible(ctx, theirs) && !may_have_hidden_errant(ctx, theirs)) {
 		r = defer_to_repair(ctx);
@@ -276,7 +278,9 @@ static int refuse_if_tables_may_differ(struct context *ctx, const struct server_
 	if (ctx->dialect->flavour == GTID_MARIADB && ctx->policy.saves_errant_before_copy &&
 	    (status_has_errant(&ctx->status, theirs) || context_has_buried_errant(ctx, theirs)))
 		r = errant_scan_and_save(ctx, theirs);
-	return r ? r : context_fail(ctx, DIVERGED_TABLES, "%s", message);
+	return r ? r :
+		   context_fail(ctx, DIVERGED_TABLES, "%s",
+				message ?: data_consistency_message(DATA_TAINTED));
 }
 
 /* Returns whether another in-sync replica would vote with everything that the primary has committed. */
@@ -356,15 +360,6 @@ static int follow_await_semisync_admission(struct context *ctx, const struct ser
 	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 }
 
-static int suspect_data_of_earlier_epoch(struct context *ctx)
-{
-	context_log(
-		ctx, LOG_WARNING,
-		"the tables may differ from the primary's, because a node was promoted with unproven tables in epoch %lld",
-		ctx->repl.unproven_epoch);
-	return context_suspect_data(ctx);
-}
-
 /*
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
@@ -396,7 +391,7 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	if (!r)
 		r = source_set_semisync(ctx, false);
 	if (!r && becomes_suspected) /* after the rollback, which a suspicion would prevent */
-		r = suspect_data_of_earlier_epoch(ctx);
+		r = doubt_raise(ctx, CAUSE_UNPROVEN_PRIMARY, NULL);
 	if (r)
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
@@ -504,13 +499,10 @@ static int follow_after_verification(struct context *ctx, const struct config_no
 static int suspect_adopted_errant_gtids(struct context *ctx, const struct server_status *theirs)
 {
 	if (ctx->dialect->flavour != GTID_MYSQL || !context_mode(ctx)->has_linear_history ||
-	    ctx->data_tainted || !eligibility_errant_count(ctx) ||
+	    doubt_prevents_vote(&ctx->doubt) || !eligibility_errant_count(ctx) ||
 	    status_has_errant(&ctx->status, theirs))
 		return 0;
-	context_log(
-		ctx, LOG_WARNING,
-		"the primary has the GTIDs of this replica's errant transactions, but may lack their changes");
-	return context_suspect_data(ctx);
+	return doubt_raise(ctx, CAUSE_ADOPTED_ERRANT, NULL);
 }
 
 static int follow_set_up_replication(struct context *ctx, const struct config_node *primary)
@@ -535,10 +527,10 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		context_alert_data_loss(
 			ctx,
 			"several GTID domains were applied in parallel, so this replica may differ from the primary: verify it, and set slave_parallel_mode=minimal");
-	if (ctx->data_only_suspected || !replication_setup_is_intact(ctx) ||
+	if (doubt_comparison(&ctx->doubt) || !replication_setup_is_intact(ctx) ||
 	    !replication_can_resume(ctx, &theirs)) {
 		r = verify_and_change_source(ctx, primary);
-		if (!r && ctx->data_only_suspected && ctx->policy.rollback == ROLLBACK_RUN)
+		if (!r && doubt_comparison(&ctx->doubt) && ctx->policy.rollback == ROLLBACK_RUN)
 			return follow_after_verification(ctx, primary, &theirs);
 		return r ? r :
 			   follow_start_replication(ctx, REPLICA_BOTH_THREADS,

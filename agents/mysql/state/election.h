@@ -71,8 +71,8 @@ enum data_consistency {
 	DATA_FILES_REPLACED,
 	DATA_LACKS_TRANSACTIONS, /* lacks transactions that this node is expected to hold */
 	DATA_ERRANT,  /* complete, but also contains transactions written on this replica */
-	DATA_TAINTED, /* the tables may differ from the position (context_set_data_tainted()) */
-	/* Nothing proves the tables (crash_check.h), or else the watermark is damaged. */
+	DATA_TAINTED, /* the tables may differ from the position (state/doubt.h) */
+	/* Nothing proves the tables (state/doubt.h), or else the watermark is damaged. */
 	DATA_UNPROVEN,
 };
 

@@ -308,14 +308,6 @@ int repl_state_save(const char *instance, const struct repl_state *repl)
 	return r ? r : 1;
 }
 
-bool datadir_marker_is_suspicion(int dir, const char *name)
-{
-	AUTO_BUF struct buf text = BUF_INIT;
-
-	return !untrusted_dir_read_file(dir, name, RECORD_FILE_SIZE_MAX, &text) &&
-	       !strncmp(text.data, SUSPICION_MARKER_HEADER, strlen(SUSPICION_MARKER_HEADER));
-}
-
 void read_boot_id(char id[BOOT_ID_SIZE])
 {
 	AUTO_BUF struct buf text = BUF_INIT;

@@ -68,13 +68,6 @@ int statedir_lock(const char *instance, const struct deadline *deadline, int *re
 /* Returns whether the file exists in the directory `dir`, or may exist because of an I/O error. */
 bool datadir_has_marker(int dir, const char *name);
 
-/*
- * A marker that starts with these lines stands for a suspicion, which a comparison with the primary can
- * settle. Earlier releases ignore its content, and take a full copy.
- */
-#define SUSPICION_MARKER_HEADER "version=1\nverifiable=yes\n"
-bool datadir_marker_is_suspicion(int dir, const char *name);
-
 /* An earlier release has run a server on these data that was not promotable (mysql/paths.h). */
 #define STANDALONE_MARKER_FILE "quorate.standalone"
 

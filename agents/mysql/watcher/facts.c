@@ -17,7 +17,7 @@ void facts_on_poll_done(struct watcher *w, struct server_job *job)
 			.nodes = job->ctx.nodes,
 			.status = s->status,
 			.datadir_state = s->datadir_state,
-			.data_unproven = job->ctx.data_unproven,
+			.doubt = job->ctx.doubt,
 			.dual = job->ctx.dual,
 			.repl = s->repl},
 		.trigger = TRIGGER_MONITOR_BY_WATCHER,

@@ -11,6 +11,7 @@
 #include "base/line.h"
 #include "cluster/peers.h"
 #include "daemon/ready.h"
+#include "mysql/crash_check.h"
 #include "host/proc.h"
 #include "mysql/roles/dual.h"
 #include "mysql/server/process.h"
@@ -55,11 +56,10 @@ static int sum_status_vars(struct context *ctx, const char *pattern, long long *
 
 static int suspect_skip(struct context *ctx, const char *since)
 {
-	context_log(ctx, LOG_WARNING,
-		    "this replica may have skipped transactions of the primary after %s", since);
-	/* A running monitor may already have checked the taint marker. */
-	ctx->status.has_repl_filter = true;
-	return context_suspect_data(ctx);
+	AUTO_BUF struct buf detail = BUF_INIT;
+
+	buf_addf(&detail, "after %s", since);
+	return doubt_raise(ctx, CAUSE_SKIP, detail.data);
 }
 
 /* Returns whether a GTID of this server has arrived that the primary did not have at its promotion. */
@@ -172,7 +172,8 @@ static int detect_and_flag_gtid_skips(struct gtid_skip_detector *now, struct con
 	int r;
 
 	*now = (struct gtid_skip_detector){.server_pid = server};
-	if (!is_replica || !context_mode(ctx)->has_linear_history || ctx->data_tainted)
+	if (!is_replica || !context_mode(ctx)->has_linear_history ||
+	    doubt_prevents_vote(&ctx->doubt))
 		return 0;
 	r = gtid_skip_detector_read(ctx, now);
 	if (r) {
@@ -307,7 +308,8 @@ static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan
 	uint64_t sequence;
 	int r;
 
-	if (context_mode(ctx)->has_linear_history || !ctx->status.has_source || ctx->data_tainted)
+	if (context_mode(ctx)->has_linear_history || !ctx->status.has_source ||
+	    doubt_prevents_vote(&ctx->doubt))
 		return 0;
 	r = context_locate_logs(ctx, LOGFILE_RELAY, &relay);
 	if (!r)
@@ -323,7 +325,7 @@ static int inspect_write_conflicts(struct context *ctx, struct row_conflict_scan
 		    sequence);
 	if (ctx->datadir_state.server_state == STATE_REPLICATING &&
 	    ctx->config->resync != RESYNC_NONE)
-		return context_set_data_tainted(ctx, true);
+		return doubt_raise(ctx, CAUSE_WRITE_CONFLICT, NULL);
 	if (ctx->datadir_state.server_state == STATE_REPLICATING ||
 	    (!ctx->status.read_only && ctx->repl.sync_set.count > 1))
 		context_alert_data_loss(
@@ -359,7 +361,7 @@ static int inspect_and_adjust_replication(struct server_job *job)
 		context_log_and_clear_fault(ctx, LOG_WARNING);
 	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->data_consistency = eligibility_data_consistency(ctx);
-	results->taint_is_suspicion = ctx->data_tainted && ctx->data_only_suspected;
+	results->taint_is_suspicion = doubt_comparison(&ctx->doubt) == COMPARE_EVERYTHING;
 	results->may_vote = eligibility_may_vote(ctx);
 	results->only_suspicion_prevents_vote = eligibility_only_suspicion_prevents_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
