@@ -204,6 +204,7 @@ static const char *const fixed_messages[DIAGNOSIS_COUNT] = {
 	[DIAGNOSIS_CRASH_RECOVERY] = "the server is being recovered after a crash",
 	[DIAGNOSIS_STARTED_OUTSIDE_CLUSTER] = "the server was started outside the cluster and must be restarted; disable its systemd service",
 	[DIAGNOSIS_LAG] = "replication lag exceeds max_slave_lag",
+	[DIAGNOSIS_SLOW_TAKEOVER] = "replication lag exceeds 10 s: a takeover by this node would be slow (see quorate-mysql status)",
 	[DIAGNOSIS_WRITABLE_REPLICA] = "the server accepts writes although it has not been promoted",
 	[DIAGNOSIS_EXTERNAL_REPLICA_ACKS] = EXTERNAL_REPLICA_ACKS_MESSAGE,
 	[DIAGNOSIS_NEVER_PROMOTED] = "the server was found accepting writes and is not replicated; restart the resource",

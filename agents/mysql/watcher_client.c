@@ -164,7 +164,10 @@ size_t watcher_client_query_votes(const struct context *ctx,
 
 	if (watcher_client_query(ctx->call, "votes", wait, &answer, NULL))
 		return 0;
-	return peer_report_parse_lines(answer.data, ctx->dialect->flavour, reports);
+	/* Without a connection to the server, the status is the watcher's. */
+	return peer_report_parse_lines(
+		answer.data,
+		ctx->dialect ? ctx->dialect->flavour : ctx->status.executed_gtids.flavour, reports);
 }
 
 void watcher_client_undo_double_fail_count(struct call *call)

@@ -239,10 +239,10 @@ static void add_replication_samples(const struct daemon_sample_context *s, const
 			"Whether this replica receives and applies the primary's transactions.");
 		add_daemon_sample(s, "mysql_in_sync", node_is_in_sync(s, local),
 				  "Whether this replica is replicating and in the in-sync set.");
-		if (node_status_lag(s->agent, s->status, local))
-			add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
-					"Replication lag of this replica.");
 	}
+	if (node_status_lag(s->agent, s->status, local))
+		add_json_sample(s, "mysql_replication_lag_seconds", local, "lag",
+				"Replication lag of this replica, or of one of two primaries.");
 	add_json_sample(s, "mysql_transactions_total", local, "transactions",
 			"Transactions that this server has written or received.");
 	add_json_sample(s, "mysql_errant_transactions", local, "errant",

@@ -82,7 +82,7 @@ static json_t *sorted_by_node(const json_t *list)
 /* Returns a copy of the item. Pacemaker lists a clone's instances in an arbitrary order. */
 static json_t *with_sorted_nodes(const json_t *item)
 {
-	static const char *const keys[] = {"nodes", "promoted", "copies", "replicas"};
+	static const char *const keys[] = {"nodes", "promoted", "copies", "replicas", "primaries"};
 	json_t *copy = json_deep_copy(item);
 
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
@@ -206,6 +206,7 @@ static void print_mysql_resource(const json_t *item, struct buf *text)
 {
 	buf_adds(text, *json_string_or_empty(item, "node") ? "primary " : "");
 	print_nodes_or_why_none(item, serving_nodes(item), text);
+	print_replicas(json_object_get(item, "primaries"), text);
 	print_replicas(json_object_get(item, "replicas"), text);
 	print_unpromoted_nodes(item, json_object_get(item, "replicas"), text);
 }

@@ -230,11 +230,10 @@ static json_t *summarize_rsync_resource(struct resource_row *row)
 }
 
 /* The local daemon receives the reports of all nodes, so its status includes each replica's lag. */
-static json_t *summarize_mysql_resource(struct resource_row *row)
+static json_t *summarize_mysql_nodes(const struct resource_row *row, bool (*test)(const char *role))
 {
-	const char *copy = json_string_or_empty(row->daemon_status, "copy");
-	AUTO_JSON json_t *nodes = active_nodes(row, role_is_unpromoted);
-	json_t *replicas = json_array();
+	AUTO_JSON json_t *nodes = active_nodes(row, test);
+	json_t *list = json_array();
 
 	JSON_EACH(name, nodes) {
 		const char *node = json_string_value(name);
@@ -242,16 +241,26 @@ static json_t *summarize_mysql_resource(struct resource_row *row)
 
 		if (json_get_bool(report, "stale"))
 			report = NULL;
-		json_append(replicas,
+		json_append(list,
 			    json_pack("{s:s, s:O?, s:o}", "node", node, "lag",
 				      node_status_lag(DAEMON_MYSQL, row->daemon_status, report),
 				      "in_sync",
 				      summarize_in_sync(DAEMON_MYSQL, row->daemon_status, report)));
 	}
+	return list;
+}
+
+/* Each of two primaries replicates from the other. */
+static json_t *summarize_mysql_resource(struct resource_row *row)
+{
+	const char *copy = json_string_or_empty(row->daemon_status, "copy");
+	AUTO_JSON json_t *primaries = summarize_mysql_nodes(row, role_is_promoted);
+
 	if (*copy)
 		row_add_note(row, true, "copy: %s", copy);
-	return json_pack("{s:s, s:o, s:o}", "resource", row->id, "node", serving_node(row),
-			 "replicas", replicas);
+	return json_pack("{s:s, s:o, s:o, s:O*}", "resource", row->id, "node", serving_node(row),
+			 "replicas", summarize_mysql_nodes(row, role_is_unpromoted), "primaries",
+			 json_array_size(primaries) > 1 ? primaries : NULL);
 }
 
 /* The failover rows name only the nodes that run a service. */

@@ -10,7 +10,8 @@
  *	addresses    resource, ip, node
  *	balancers    resource, node, standbys, services: service, alive, count, dead: server, reason
  *	directories  resource, directory, node (the source), copies: node, lag, pending, in_sync
- *	databases    resource, node (the primary), replicas: node, lag, in_sync
+ *	databases    resource, node (the primary), replicas: node, lag, in_sync;
+ *	             with two primaries also primaries: node, lag, in_sync
  *	others       resource, agent
  *	failover     see takeover/failover.h
  *	failures     resource, node, task, reason, degraded, healthy

@@ -72,6 +72,10 @@ static void test_exports_mysql_metrics(void **state)
 			     IS("mysql_in_sync_replicas", 1),
 			     IS("mysql_transactions_total", 1234567890123), "!lag_seconds",
 			     "!copy_done"));
+	expect(DAEMON_MYSQL,
+	       "{'node':'b','nodes':[" PRIMARY
+	       ",{'node':'b','role':'writer','in_sync':true,'lag':12}]}",
+	       METRIC_LABELS(IS("mysql_primary", 1), IS("mysql_replication_lag_seconds", 12)));
 	expect(DAEMON_MYSQL, "{'node':'a','error':'timed out','nodes':[" PRIMARY "]}",
 	       METRIC_LABELS(IS("mysql_server_up", 0), IS("mysql_primary", 0), "!waiting"));
 	expect(DAEMON_MYSQL,

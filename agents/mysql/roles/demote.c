@@ -148,6 +148,8 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 		r = demote_await_replica(ctx);
 	if (!r)
 		r = demote_await_commits(ctx);
+	if (!r) /* of an unfinished takeover; MySQL's applier could not start again */
+		r = dual_primary_set_writes_blocked(ctx, false);
 	return r ? r : source_set_semisync(ctx, false);
 }
 
@@ -159,10 +161,12 @@ int demote_server(struct context *ctx)
 	int r;
 
 	ctx->deadline = deadline_capped(&action_deadline, ctx->config->retire_timeout);
-	if (unhealthy) {
+	if (unhealthy)
 		run_record_update(ctx->call, unpromotable, true);
+	/* An unfinished takeover has no clients. Its applier blocks read_only, while the other node waits. */
+	if (unhealthy ||
+	    (run_record_get(ctx->call, writes_blocked) && replica_catch_up_pending(ctx)))
 		ctx->deadline = deadline_capped(&ctx->deadline, DEMOTE_UNHEALTHY_TIMEOUT_MS);
-	}
 	r = ctx->sql ? demote_gracefully(ctx, server) : -ENOTCONN;
 	ctx->deadline = action_deadline;
 	if (!r)

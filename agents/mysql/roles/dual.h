@@ -22,6 +22,16 @@ void dual_authority_refresh(struct context *ctx, bool only_if_due);
 /* Returns whether Pacemaker leaves this instance to the administrator, as in maintenance mode. */
 bool dual_authority_is_unmanaged(struct context *ctx);
 
+/* Makes this primary withdraw its promotion score until it is demoted. `reason` describes the other node. */
+void dual_authority_step_down(struct context *ctx, const char *reason);
+
+/*
+ * Call it before the authority is removed from the in-sync set. Returns -EBUSY, with the fault set, if that node
+ * works, or could be elected again while this one is still applying its backlog (`takeover_is_slow`). This
+ * node then steps down instead; for a working authority, only after a delay.
+ */
+int dual_authority_yield(struct context *ctx, bool takeover_is_slow);
+
 /* dual_conflict.c ------------------------------------------------------------------------------ */
 
 /* The private attribute of the node to keep (state/store.h): the request, and that node's answers. */
@@ -74,7 +84,7 @@ void dual_election_record_crash(struct context *ctx);
 bool dual_election_peer_needs_vote(struct context *ctx);
 
 /*
- * Returns -EAGAIN if the other node must vote or be promoted first. Otherwise clears the position in
+ * Returns -EAGAIN if the other node is writable, or must vote or be promoted first. Otherwise clears the position in
  * its vote, because a promotion would fetch the difference.
  */
 int dual_election_check_candidacy(struct context *ctx, struct election_vote *votes, size_t count);
@@ -102,6 +112,15 @@ enum bootstrap_comparison dual_election_compare_initial_data(struct context *ctx
  * started, that receiver would reconnect and fetch transactions that were never acknowledged.
  */
 bool dual_rejoin_must_stay_down(struct context *ctx);
+
+/*
+ * Returns whether this node is the authority, and the other has stopped receiving. Unless that has already
+ * taken over, this server starts with its whole log, and may be elected again.
+ */
+bool dual_rejoin_may_resume(struct context *ctx);
+
+/* Returns -EAGAIN while the other primary applies the backlog of this node, which is still in sync. No I/O. */
+int dual_rejoin_require_finished_takeover(struct context *ctx, const struct server_status *primary);
 
 /* Waits until the server may start. Returns -ETIMEDOUT at the deadline. */
 int dual_rejoin_await_removal(struct context *ctx);

@@ -5,12 +5,17 @@
  * Each node stores its own view. The watchers update it at every admission (watcher/handover.c), and a node
  * that continues alone or joins the other knows it anyway. Pacemaker's view only fills the gaps: whether
  * there is such an address, and where it was running before this node had a record.
+ *
+ * The other node never removes an authority that can serve: see dual_authority_yield().
  */
 
 #include "mysql/roles/dual.h"
 
 #include <errno.h>
+#include <string.h>
+#include <sys/param.h>
 
+#include "mysql/watcher_client.h"
 #include "ocf/cluster_query.h"
 #include "ocf/start_gate.h"
 
@@ -86,4 +91,109 @@ void dual_authority_refresh(struct context *ctx, bool only_if_due)
 	run_timer_restart_or_clear(ctx->call, addresses_queried, true);
 	if (store_view_of_pacemaker(ctx))
 		context_log_and_clear_fault(ctx, LOG_ERR);
+}
+
+/* Giving way to the authority ------------------------------------------------------------------ */
+
+void dual_authority_step_down(struct context *ctx, const char *reason)
+{
+	if (!run_record_get(ctx->call, steps_down))
+		context_log(ctx, LOG_WARNING, "stepping down in favour of %s: %s",
+			    dual_primary_peer(ctx)->name, reason);
+	run_record_update(ctx->call, steps_down, true);
+}
+
+/* Returns whether the other node's watcher has answered. */
+static bool query_peer_report(struct context *ctx, struct peer_report *ret_report)
+{
+	struct peer_report reports[NODE_NAMES_MAX] = {{.awaits_full_copy = false}};
+	const size_t count = watcher_client_query_votes(ctx, reports);
+	bool found = false;
+
+	for (size_t i = 0; i < count; i++) {
+		if (!found && !strcmp(reports[i].vote.node, dual_primary_peer(ctx)->name)) {
+			*ret_report = reports[i];
+			found = true;
+		} else {
+			peer_report_release(&reports[i]);
+		}
+	}
+	return found;
+}
+
+/*
+ * Returns whether the authority answers and is writable. Its watcher shows that even if its port is blocked,
+ * and may vote only after a successful poll. `report` is NULL if there is none.
+ */
+static bool authority_is_working(struct context *ctx, const struct peer_report *report)
+{
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+
+	if (report && (report->state != STATE_PRIMARY || report->health.problem == PROBLEM_STORAGE))
+		return false;
+	return (report && report->may_vote) ||
+	       (context_try_query_peer_status(ctx, dual_primary_peer(ctx), &theirs) &&
+		!theirs.read_only);
+}
+
+/*
+ * Returns whether the authority has restarted, and only this writable server keeps it from being elected. It
+ * must hold everything that this node holds: a vote or a fetch would have to wait for the backlog here.
+ */
+static bool authority_awaits_election(struct context *ctx, const struct peer_report *report)
+{
+	struct impaired_nodes impaired;
+
+	if (!report || report->state != STATE_NOT_REPLICATING || !report->may_vote ||
+	    report->obstacle != OBSTACLE_NOT_ELECTABLE ||
+	    !gtid_contains(&report->vote.received_gtids, &ctx->status.received_gtids))
+		return false;
+	if (!repl_store_read_impaired(MAKE_REPL_STORE(ctx), &ctx->repl, &impaired))
+		return !node_names_has(&impaired.unproven, report->vote.node);
+	context_log_and_clear_fault(ctx, LOG_INFO);
+	return false;
+}
+
+/*
+ * A stall may be the authority's fault, so that gets the time to remove this node, or to find a failure of its
+ * own storage. Without a stall, the cause is local, such as a reset of the GTID history.
+ */
+static bool should_step_down_for_working_authority(struct context *ctx)
+{
+	const long long stalled_ms =
+		MAX(run_timer_elapsed_ms(run_record_get(ctx->call, commits_waiting)),
+		    run_timer_elapsed_ms(run_record_get(ctx->call, replica_missing)));
+
+	if (ctx->policy.is_urgent) /* the notification is outdated */
+		return false;
+	if (!dual_authority_is_unmanaged(ctx))
+		return stalled_ms < 0 ||
+		       stalled_ms >= ctx->config->ack_timeout + ctx->config->health_timeout;
+	run_timer_restart_or_clear(ctx->call, commits_waiting,
+				   ctx->status.commits_awaiting_ack > 0);
+	run_timer_restart_or_clear(ctx->call, replica_missing, false);
+	return false;
+}
+
+int dual_authority_yield(struct context *ctx, bool takeover_is_slow)
+{
+	AUTO_PEER_REPORT struct peer_report storage = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
+	const char *peer = dual_primary_peer(ctx)->name;
+	const struct peer_report *report;
+
+	if (!node_names_has(&ctx->partition_members, peer))
+		return 0;
+	report = query_peer_report(ctx, &storage) ? &storage : NULL;
+	if (takeover_is_slow && authority_awaits_election(ctx, report)) {
+		dual_authority_step_down(ctx, "it has restarted before this node could take over");
+		return context_fail(ctx, -EBUSY, "writes are refused until %s is promoted again",
+				    peer);
+	}
+	if (!authority_is_working(ctx, report))
+		return 0;
+	if (should_step_down_for_working_authority(ctx))
+		dual_authority_step_down(ctx, "it works, but cannot replicate from this node");
+	return context_fail(
+		ctx, -EBUSY,
+		"commits wait until %s, which serves the shared address, replicates again", peer);
 }

@@ -44,11 +44,7 @@ static int answer_request(struct context *ctx, const char *answer)
 
 static void step_down(struct context *ctx)
 {
-	if (!run_record_get(ctx->call, steps_down))
-		context_log(ctx, LOG_WARNING,
-			    "stepping down because of a write conflict: the data of %s count",
-			    dual_primary_peer(ctx)->name);
-	run_record_update(ctx->call, steps_down, true);
+	dual_authority_step_down(ctx, "its data count in a write conflict");
 }
 
 int dual_conflict_defer_to_authority(struct context *ctx)

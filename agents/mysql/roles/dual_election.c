@@ -82,6 +82,8 @@ static bool peer_takes_precedence(struct context *ctx, const struct election_vot
 int dual_election_check_candidacy(struct context *ctx, struct election_vote *votes, size_t count)
 {
 	struct election_vote *theirs = count > 1 ? &votes[1] : NULL;
+	AUTO_STATUS struct server_status status = {.lag_s = 0};
+	bool answered, has_backlog;
 	int r;
 
 	if (!context_is_dual_primary(ctx))
@@ -90,7 +92,15 @@ int dual_election_check_candidacy(struct context *ctx, struct election_vote *vot
 	if (r || !theirs)
 		return r;
 	gtid_release(&theirs->received_gtids);
-	if (peer_takes_precedence(ctx, theirs))
+	answered = context_try_query_peer_status(ctx, dual_primary_peer(ctx), &status);
+	if (answered && !status.read_only)
+		return context_fail(ctx, -EAGAIN,
+				    "waiting for primary %s to take over or step down",
+				    theirs->node);
+	/* It has stepped down because of that backlog, and is no candidate until it has applied it. */
+	has_backlog = answered && ctx->dual.authority == AUTHORITY_LOCAL &&
+		      !gtid_contains(&status.executed_gtids, &status.received_gtids);
+	if (!has_backlog && peer_takes_precedence(ctx, theirs))
 		return context_fail(ctx, -EAGAIN, "%s must be promoted first", theirs->node);
 	return 0;
 }

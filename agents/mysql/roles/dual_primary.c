@@ -24,7 +24,6 @@
 
 #define DUAL_PRIMARY_POLL_INTERVAL_MS 20
 #define LOST_PEER_QUERY_TIMEOUT_MS 1000
-#define SPARE_MARGIN_MS 10000		/* for the monitors that notice a stall */
 #define BLOCK_WRITES_DELAY_MS 1000	/* for the relay log, before clients are disconnected */
 #define RELAY_LOG_DRAIN_TIMEOUT_MS 5000 /* for the rest of it, in one action */
 
@@ -36,11 +35,7 @@ static enum dual_peer query_peer(struct context *ctx, struct server_status *ret_
 	return ret_theirs->read_only ? DUAL_PEER_READ_ONLY : DUAL_PEER_WRITABLE;
 }
 
-/*
- * Makes new sessions read-only or writable, and disconnects the existing ones. Unlike read_only, this
- * does not wait for stalled commits, and the server keeps its role.
- */
-static int dual_primary_set_writes_blocked(struct context *ctx, bool blocked)
+int dual_primary_set_writes_blocked(struct context *ctx, bool blocked)
 {
 	int r;
 
@@ -468,11 +463,11 @@ static int apply_last_transactions(struct context *ctx)
 }
 
 /* Also succeeds if the applier stops at a conflict, which ctx->status then shows. */
-static int apply_backlog_of_lost_peer(struct context *ctx)
+static int apply_backlog_of_lost_peer(struct context *ctx, long long timeout_ms)
 {
 	int r = disconnect_from_peer(ctx);
 
-	context_set_apply_timeout(ctx, RELAY_LOG_DRAIN_TIMEOUT_MS);
+	context_set_apply_timeout(ctx, timeout_ms);
 	if (!r && !status_has_data_error(&ctx->status))
 		r = apply_last_transactions(ctx);
 	if (r != -EIO || !status_has_data_error(&ctx->status))
@@ -492,43 +487,13 @@ static int explain_unfinished_backlog(struct context *ctx, int error)
 
 int dual_primary_drain(struct context *ctx)
 {
-	int r = apply_backlog_of_lost_peer(ctx);
+	int r = apply_backlog_of_lost_peer(ctx, RELAY_LOG_DRAIN_TIMEOUT_MS);
 
 	if (!r && status_has_data_error(&ctx->status))
 		r = dual_conflict_set_backlog_aside(ctx);
 	if (!r)
 		r = fetch_purged_transactions(ctx);
 	return r ? explain_unfinished_backlog(ctx, r) : remove_source_and_allow_writes(ctx);
-}
-
-/*
- * An authority that serves its clients is not removed because the administrator has stopped its receiver, or
- * is in charge of the servers. It may have resumed only a moment ago, so it then gets one more timeout.
- */
-static int spare_working_authority(struct context *ctx)
-{
-	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
-	const char *peer = dual_primary_peer(ctx)->name;
-	const long long spared_ms =
-		run_timer_elapsed_ms(run_record_get(ctx->call, authority_spared));
-	const bool was_just_spared = spared_ms >= 0 &&
-				     spared_ms < 2 * ctx->config->ack_timeout + SPARE_MARGIN_MS;
-	bool is_on_purpose;
-
-	if (!ctx->status.receiving || !node_names_has(&ctx->partition_members, peer) ||
-	    query_peer(ctx, &theirs) != DUAL_PEER_WRITABLE)
-		return 0;
-	is_on_purpose = (!theirs.receiving && !theirs.receiver_connecting && !theirs.io_errno) ||
-			dual_authority_is_unmanaged(ctx);
-	if (!is_on_purpose && !was_just_spared)
-		return 0;
-	run_timer_restart_or_clear(ctx->call, authority_spared, is_on_purpose);
-	run_timer_restart_or_clear(ctx->call, commits_waiting,
-				   ctx->status.commits_awaiting_ack > 0);
-	run_timer_restart_or_clear(ctx->call, replica_missing, false);
-	return context_fail(
-		ctx, -EBUSY,
-		"commits wait until %s, which serves the shared address, replicates again", peer);
 }
 
 int dual_primary_release_with_writes_blocked(struct context *ctx)
@@ -551,10 +516,13 @@ static int log_in_with_help_of_watcher(struct context *ctx)
 
 /*
  * The applier cannot finish while its commits wait, and a client's must not complete before the removal is
- * stored. So clients are kept out meanwhile.
+ * stored. So clients are kept out meanwhile. Only the first attempt waits for long, because each notification
+ * delays the restart of the authority.
  */
 static int apply_backlog_of_authority(struct context *ctx)
 {
+	const long long timeout_ms = takeover_is_pending(ctx) ? BLOCK_WRITES_DELAY_MS :
+								RELAY_LOG_DRAIN_TIMEOUT_MS;
 	int r = ctx->sql ? 0 : log_in_with_help_of_watcher(ctx);
 
 	if (!r)
@@ -563,7 +531,7 @@ static int apply_backlog_of_authority(struct context *ctx)
 		return r;
 	if (!run_record_get(ctx->call, writes_blocked))
 		r = dual_primary_set_writes_blocked(ctx, true);
-	return explain_unfinished_backlog(ctx, r ? r : apply_backlog_of_lost_peer(ctx));
+	return explain_unfinished_backlog(ctx, r ? r : apply_backlog_of_lost_peer(ctx, timeout_ms));
 }
 
 int dual_primary_prepare_takeover(struct context *ctx)
@@ -577,7 +545,7 @@ int dual_primary_prepare_takeover(struct context *ctx)
 		dual_authority_refresh(ctx, false);
 	if (ctx->dual.authority != AUTHORITY_PEER)
 		return 0;
-	r = spare_working_authority(ctx);
+	r = dual_authority_yield(ctx, takeover_is_pending(ctx) && facts.relay_log_unapplied);
 	if (!r && !facts.has_data_error && (ctx->sql || facts.relay_log_unapplied))
 		r = apply_backlog_of_authority(ctx);
 	if (r || dual_primary_step(ctx, DUAL_ON_PEER_FAILED) != DUAL_STEP_STEP_DOWN)

@@ -7,6 +7,9 @@
  * 2. Its old relay log is dropped.
  * 3. Its transactions count as errant only after the other node has applied its own relay log.
  * 4. It does not vote until it is in sync again.
+ *
+ * The authority does not wait in step 1 while the other node applies a backlog. It starts, and is elected again
+ * if that node steps down (dual_authority_yield()).
  */
 
 #include "mysql/roles/dual.h"
@@ -17,10 +20,16 @@
 
 #define REMOVAL_POLL_INTERVAL_MS 500
 
+bool dual_rejoin_may_resume(struct context *ctx)
+{
+	return ctx->dual.authority == AUTHORITY_LOCAL && dual_election_peer_needs_vote(ctx);
+}
+
 bool dual_rejoin_must_stay_down(struct context *ctx)
 {
 	return context_is_dual_primary(ctx) && succession_was_primary(ctx) &&
-	       !succession_was_replaced(ctx) && succession_peer_is_writable(ctx);
+	       !succession_was_replaced(ctx) && succession_peer_is_writable(ctx) &&
+	       !dual_rejoin_may_resume(ctx);
 }
 
 int dual_rejoin_await_removal(struct context *ctx)
@@ -62,6 +71,14 @@ int dual_rejoin_require_drained_primary(struct context *ctx, const struct server
 	return context_fail(ctx, -EAGAIN,
 			    "waiting for primary %s to apply the last transactions of this node",
 			    ctx->repl.primary);
+}
+
+int dual_rejoin_require_finished_takeover(struct context *ctx, const struct server_status *primary)
+{
+	if (!context_is_in_sync_set(ctx) || ctx->datadir_state.server_state != STATE_PRIMARY ||
+	    primary->receiving || primary->receiver_connecting)
+		return 0;
+	return dual_rejoin_require_drained_primary(ctx, primary);
 }
 
 bool dual_rejoin_withholds_vote(const struct context *ctx)

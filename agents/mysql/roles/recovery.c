@@ -246,7 +246,8 @@ bool recovery_needs_start_action(struct context *ctx)
 	*ctx->fault = FAULT_INIT;
 	if (!known)
 		return false;
-	if (ctx->dialect->flavour == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL)
+	if (ctx->dialect->flavour == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL &&
+	    !dual_election_peer_needs_vote(ctx))
 		return true;
 	return dual_rejoin_must_stay_down(ctx);
 }
@@ -266,7 +267,8 @@ int recovery_await_election_and_start(struct context *ctx)
 		if (!r)
 			r = context_read_repl_state(ctx);
 		if (!r &&
-		    (succession_was_replaced(ctx) || (alone && !succession_peer_is_writable(ctx))))
+		    (succession_was_replaced(ctx) || (alone && !succession_peer_is_writable(ctx)) ||
+		     dual_rejoin_may_resume(ctx)))
 			return recovery_start_former_primary(ctx);
 		if (deadline_passed(&ctx->deadline))
 			return r ? r : -ETIMEDOUT;

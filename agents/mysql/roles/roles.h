@@ -231,6 +231,12 @@ int dual_primary_prepare_takeover(struct context *ctx);
 int dual_primary_release_with_writes_blocked(struct context *ctx);
 
 /*
+ * Makes new sessions read-only or writable, and disconnects the existing ones. Unlike read_only, this
+ * does not wait for stalled commits, and the server keeps its role. Does nothing if there is no block to lift.
+ */
+int dual_primary_set_writes_blocked(struct context *ctx, bool blocked);
+
+/*
  * Ends replication from the other node, and lets commits proceed without acknowledgements. No write
  * is acknowledged before the relay log is applied, which could overwrite it, or set aside at a
  * conflict. Returns 0, or -errno with the fault set; after -EINPROGRESS, the applier continues and a later call finishes.

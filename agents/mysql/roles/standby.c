@@ -513,6 +513,8 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 
 	if (!r)
 		r = dual_conflict_require_resolution(ctx, &theirs);
+	if (!r)
+		r = dual_rejoin_require_finished_takeover(ctx, &theirs);
 	if (!r && !ctx->datadir_state.repl.epoch)
 		r = bootstrap_prepare_replica(ctx, &theirs);
 	if (!r)

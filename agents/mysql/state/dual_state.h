@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-/* A second primary starts to accept writes only with at most this replication lag. */
+/* A second primary starts to accept writes only with at most this replication lag. More is reported. */
 #define DUAL_PRIMARY_JOIN_LAG_MAX_S 10
 
 #define FIRST_PRIMARY_NEEDS_RESTART_MESSAGE                                                        \

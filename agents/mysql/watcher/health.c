@@ -90,7 +90,10 @@ static int health_probe_commit(struct server_job *job)
 
 	if (r || ctx->status.read_only)
 		return r ? r : -EROFS;
-	r = ctx->dialect->begin_commit_probe(CONTEXT_SESSION(ctx));
+	if (run_record_get(ctx->call, writes_blocked)) /* a takeover refuses only the clients */
+		r = context_execute(ctx, ALLOW_SESSION_WRITES);
+	if (!r)
+		r = ctx->dialect->begin_commit_probe(CONTEXT_SESSION(ctx));
 	if (!r)
 		r = context_execute(ctx, "%s", ctx->dialect->commit_probe_insert);
 	if (!r)
