@@ -440,6 +440,30 @@ static void rule_stays_down_after_failure(const struct resource_rule_context *ch
 	check_failure_timeout(check);
 }
 
+/*
+ * Whatever crashes a primary follows the clients to the next. With INFINITY a failed start still bans a node,
+ * unless start-failure-is-fatal is false.
+ */
+static void rule_crashes_ban_database(const struct resource_rule_context *check)
+{
+	const struct cib_primitive *db = check->resource;
+	const xmlNode *pair = cib_meta_nvpair(check->cib, db->element, "migration-threshold");
+
+	if (!resource_has_agent(db, "ocf:quorate:mysql") || !db->promotable ||
+	    !has_migration_threshold(check) ||
+	    !cib_parse_bool(cib_option(check->cib, "start-failure-is-fatal"), true))
+		return;
+	findings_add(
+		check->findings,
+		"%s has a migration-threshold: repeated crashes of the primary ban one node after the other, including the last that could serve",
+		db->id);
+	if (xml_find_self_or_ancestor(pair, "resources"))
+		findings_suggest_nvpair_value(check->findings, pair, "INFINITY");
+	else
+		findings_suggest_meta(check->findings, db->clone, "migration-threshold",
+				      "INFINITY");
+}
+
 const struct check_rule operation_rules[] = {
 	{"monitor-missing", .check_resource = rule_monitor_missing_or_clashing},
 	{"timeout-short", .check_resource = rule_op_timeout_too_short},
@@ -525,6 +549,7 @@ const struct check_rule advice_rules[] = {
 	{"head-start-short", .check_cluster = rule_head_start_short},
 	{"quorum-device-missing", .check_cluster = rule_quorum_device_missing},
 	{"database-setting-unsafe", .check_resource = rule_mysql_setting_handled},
+	{"stays-down", .check_resource = rule_crashes_ban_database},
 	{"backup-not-physical", .check_resource = rule_backup_not_physical},
 	{"backup-inexact", .check_cluster = rule_backup_inexact},
 	{"certificate-expiring", .check_cluster = rule_certificate_expiring},

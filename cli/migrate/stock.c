@@ -487,6 +487,8 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	static const char *const pinned[] = {"config", "datadir", "user", "log", "pid", "socket"};
 	const char *user = old_agent_parameter(change, "replication_user");
 	const char *setting = why_runs_without_quorum(change);
+	const long threshold = cib_parse_score(
+		cib_meta_attr(change->cib, change->resource, "migration-threshold"));
 
 	set_new_parameter(change, "binary", find_server_binary(change));
 	for (size_t i = 0; i < ARRAY_SIZE(pinned); i++) {
@@ -505,6 +507,11 @@ static void adjust_mysql_parameters(struct agent_conversion *change)
 	set_mysql_node_list(change);
 	if (!strcmp(change->resource->type, "mariadb"))
 		change->implicit_server_options = MARIADB_IMPLICIT_OPTIONS;
+	if (threshold > 0 && threshold < CIB_INFINITY)
+		conversion_warn(
+			change,
+			"with migration-threshold=%ld, repeated crashes can ban every node; set it to INFINITY on the clone",
+			threshold);
 	change->needs_spare_vote = setting;
 	if (setting)
 		conversion_warn(

@@ -23,7 +23,7 @@ primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
-clone db-clone db meta promotable=true promoted-max=2 clone-max=2 notify=true interleave=true
+clone db-clone db meta promotable=true promoted-max=2 clone-max=2 notify=true interleave=true migration-threshold=INFINITY
 
 primitive writer ocf:quorate:vip params ip=${writer@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s \

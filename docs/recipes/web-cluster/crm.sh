@@ -60,7 +60,7 @@ primitive db ocf:quorate:mysql params node_list=${servers@Q} \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
 	op notify timeout=60s op monitor interval=10s timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
-clone db-clone db meta promotable=true notify=true interleave=true
+clone db-clone db meta promotable=true notify=true interleave=true migration-threshold=INFINITY
 primitive database ocf:quorate:vip params ip=${database@Q} kill_connections=true \
 	op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s
 colocation database-with-db inf: database db-clone:Promoted
