@@ -11,7 +11,8 @@
  *
  * In dual-primary mode, an event is enabled where it was created, and only a primary's scheduler is on.
  * With one shared address, each node lists the events that it has found enabled in a node attribute. The
- * authority enables those on the other's list, and the other disables its own.
+ * authority enables those on the other's list, and the other disables its own. The list also names the events
+ * that the administrator has disabled on that node.
  */
 
 #include "mysql/operations/operations.h"
@@ -25,7 +26,7 @@
 #include "mysql/server/process.h"
 
 #define EVENT_NAME_HASH_TEXT_SIZE 12
-#define EVENTS_ATTRIBUTE "events" /* "-", followed by the hashes */
+#define EVENTS_ATTRIBUTE "events" /* "-", followed by ",HASH" if enabled, or "!HASH" if disabled */
 #define EVENTS_QUERY_TIMEOUT_MS 1000
 
 static const char *event_name_hash(const struct rows *events, size_t i,
@@ -203,6 +204,20 @@ static bool event_should_run(const struct context *ctx, const struct rows *event
 		strstr(list->data, event_name_hash(events, i, hash)));
 }
 
+/*
+ * Returns whether the event ran on this authority until an ALTER EVENT without a status arrived from the other
+ * node. It is only reported: that node's list may not show a DISABLE yet.
+ */
+static bool event_has_lost_its_status(const struct context *ctx, const struct rows *events,
+				      size_t i, const struct event_lists *lists)
+{
+	char hash[EVENT_NAME_HASH_TEXT_SIZE];
+
+	return ctx->dual.authority == AUTHORITY_LOCAL && event_is_disabled_as_replica(events, i) &&
+	       strstr(lists->own.data, event_name_hash(events, i, hash)) &&
+	       !strstr(lists->peer.data, hash + 1);
+}
+
 static int event_list_publish(struct context *ctx, const struct rows *events,
 			      const struct event_lists *lists)
 {
@@ -211,8 +226,11 @@ static int event_list_publish(struct context *ctx, const struct rows *events,
 
 	buf_adds(&list, "-");
 	for (size_t i = 0; i < rows_count(events); i++)
-		if (event_should_run(ctx, events, i, lists))
+		if (event_should_run(ctx, events, i, lists) ||
+		    event_has_lost_its_status(ctx, events, i, lists))
 			buf_adds(&list, event_name_hash(events, i, hash));
+		else if (event_has_status(events, i, "DISABLED"))
+			buf_addf(&list, "!%s", event_name_hash(events, i, hash) + 1);
 	if (buf_error(&list) || buf_error(&lists->own) || buf_error(&lists->peer))
 		return fault_no_memory(ctx->fault);
 	if (!strcmp(list.data, lists->own.data))
@@ -254,6 +272,14 @@ int events_follow_address(struct context *ctx)
 			 event_should_run(ctx, &events, i, &lists))
 			r = events_set_status(ctx, &events, i, "ENABLE", &refusal);
 	}
+	/* An error would keep the caller from starting the scheduler. */
+	for (size_t i = 0; !r && !events_are_pending(ctx) && i < rows_count(&events); i++)
+		if (event_has_lost_its_status(ctx, &events, i, &lists))
+			r = context_fail(
+				ctx, -ESRCH,
+				"event %.60s runs on neither primary, because it was altered on %s; run ALTER EVENT with ENABLE or DISABLE on this node",
+				rows_get_or_empty(&events, i, "name"),
+				dual_primary_peer(ctx)->name);
 	return r;
 }
 

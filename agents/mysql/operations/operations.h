@@ -279,8 +279,9 @@ bool events_are_pending(const struct context *ctx);
 int events_enable(struct context *ctx);
 
 /*
- * With two primaries and one shared address, lets the events run only on the authority. The second stops the
- * scheduler of a node that is losing the address, until its next monitor has called the first.
+ * With two primaries and one shared address, lets the events run only on the authority, and fails if an ALTER EVENT
+ * has disabled one on both. The second stops the scheduler of a node that is losing the address, until its next
+ * monitor has called the first.
  */
 int events_follow_address(struct context *ctx);
 int events_pause_for_handover(struct context *ctx);
