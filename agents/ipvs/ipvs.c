@@ -800,9 +800,12 @@ static int ipvs_check_readiness(struct call *call, const void *config,
 		readiness_of_primitive(call, paths.path_prefix, paths.daemon_ctl.socket_path, true,
 				       &findings->readiness);
 	/* A stopped instance checks the real servers itself, which is expensive. */
-	findings->interval_ms = r || occasion == READINESS_IN_RECOVERY ?
-					READINESS_RECHECK_INTERVAL_MS :
-					READINESS_IDLE_INTERVAL_MS;
+	findings->interval_ms =
+		r || occasion == READINESS_IN_RECOVERY ||
+				(occasion == READINESS_WHILE_IDLE &&
+				 readiness_awaits_starting_servers(paths.path_prefix)) ?
+			READINESS_RECHECK_INTERVAL_MS :
+			READINESS_IDLE_INTERVAL_MS;
 	return r;
 }
 

@@ -68,12 +68,24 @@ void reach_report_add_to_readiness(const struct reach_report *report, struct rea
 		readiness_add_problem(readiness, READINESS_IMPAIRED, "%s", report->imbalance);
 }
 
+bool reach_history_servers_are_starting(const struct reach_history *history, long long now_ms)
+{
+	return history->first_failed_at_ms &&
+	       now_ms - history->first_failed_at_ms < REACH_STARTUP_MS;
+}
+
 void reach_history_update(struct reach_history *history, const struct reach_report *result,
 			  long long now_ms)
 {
 	const bool better = result->unserved_count < history->report.unserved_count;
-	const long long hold_ms = MAX(history->report.settle_time_ms, REACH_HOLD_MIN_MS);
+	const long long hold_ms = reach_history_servers_are_starting(history, now_ms) ?
+					  0 :
+					  MAX(history->report.settle_time_ms, REACH_HOLD_MIN_MS);
 
+	if (!result->unserved_count)
+		history->first_failed_at_ms = 0;
+	else if (!history->checked_at_ms)
+		history->first_failed_at_ms = now_ms;
 	history->checked_at_ms = now_ms;
 	history->report.needs_active_node = result->needs_active_node;
 	(void)STR_CONCAT(history->report.imbalance, result->imbalance);
@@ -98,6 +110,7 @@ struct reach_history reach_history_load(const char *base, long long now_ms)
 	(void)record_get_number(&record, "checked-at", 0, now_ms, &history.checked_at_ms);
 	(void)record_get_number(&record, "served-at", 0, now_ms, &history.served_at_ms);
 	(void)record_get_number(&record, "better-since", 0, now_ms, &history.better_since_ms);
+	(void)record_get_number(&record, "first-failed-at", 0, now_ms, &history.first_failed_at_ms);
 	if (now_ms - history.checked_at_ms > REACH_RESULT_MAX_AGE_MS)
 		history.report = (struct reach_report){.needs_active_node =
 							       history.report.needs_active_node};
@@ -116,6 +129,7 @@ void reach_history_save(const char *base, const struct reach_history *history)
 	    !record_set(&record, "report", report.data) &&
 	    !record_set_number(&record, "checked-at", history->checked_at_ms) &&
 	    !record_set_number(&record, "served-at", history->served_at_ms) &&
+	    !record_set_number(&record, "first-failed-at", history->first_failed_at_ms) &&
 	    !record_set_number(&record, "better-since", history->better_since_ms))
 		(void)record_save(&record, path);
 }

@@ -23,6 +23,7 @@ struct buf;
 struct readiness;
 
 #define REACH_HOLD_MIN_MS 20000	      /* see reach_history_update() */
+#define REACH_STARTUP_MS 60000	      /* likewise */
 #define REACH_RESULT_MAX_AGE_MS 60000 /* an older result is ignored */
 
 /* The lines that `quorate-ipvsd check` and `survey` print, among log messages. */
@@ -52,14 +53,23 @@ struct reach_history {
 	long long checked_at_ms;
 	long long served_at_ms;	   /* when the serving instance last had such services; or 0 */
 	long long better_since_ms; /* since when checks have been better than `report`; or 0 */
+	long long
+		first_failed_at_ms; /* when the first check failed, if none has passed since; or 0 */
 };
 
 /*
  * Adds a result. A better one replaces the report only after it has lasted for the settle time, and at least
  * REACH_HOLD_MIN_MS. Otherwise the node that noticed the servers' return first would attract the resource.
+ * That does not apply while the servers are starting.
  */
 void reach_history_update(struct reach_history *history, const struct reach_report *result,
 			  long long now_ms);
+
+/*
+ * Returns whether the servers may merely be starting together with this node: no check has passed since it booted,
+ * and the first is less than REACH_STARTUP_MS old.
+ */
+bool reach_history_servers_are_starting(const struct reach_history *history, long long now_ms);
 
 /* `base` is the path of the resource's files without a suffix. A missing or unknown file is an empty history. */
 struct reach_history reach_history_load(const char *base, long long now_ms);

@@ -165,3 +165,11 @@ int readiness_while_stopped(struct call *call, const char *base, enum readiness_
 	reach_report_add_to_readiness(&history.report, readiness);
 	return r;
 }
+
+bool readiness_awaits_starting_servers(const char *base)
+{
+	const long long now_ms = clock_ms(CLOCK_MONOTONIC);
+	const struct reach_history history = reach_history_load(base, now_ms);
+
+	return reach_history_servers_are_starting(&history, now_ms);
+}

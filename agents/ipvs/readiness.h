@@ -33,3 +33,6 @@ void readiness_record_routes(struct call *call, const char *base);
  */
 int readiness_while_stopped(struct call *call, const char *base, enum readiness_occasion occasion,
 			    struct readiness *readiness);
+
+/* Returns whether a stopped instance should check again soon, because the real servers may be starting. */
+bool readiness_awaits_starting_servers(const char *base);

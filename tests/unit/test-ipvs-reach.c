@@ -84,6 +84,23 @@ static void test_better_result_counts_only_after_it_has_lasted(void **state)
 	}
 }
 
+static void test_servers_that_start_with_the_node_count_immediately(void **state)
+{
+	const struct reach_report down = {.unserved_count = 1}, up = {.unserved_count = 0};
+	struct reach_history history = {.checked_at_ms = 0}, late;
+
+	reach_history_update(&history, &down, 1000);
+	reach_history_update(&history, &down, 3000);
+	late = history;
+	reach_history_update(&history, &up, 5000);
+	assert_int_equal(history.report.unserved_count, 0);
+	reach_history_update(&history, &down, 7000);
+	reach_history_update(&history, &up, 9000);
+	assert_int_equal(history.report.unserved_count, 1);
+	reach_history_update(&late, &up, 1000 + REACH_STARTUP_MS);
+	assert_int_equal(late.report.unserved_count, 1);
+}
+
 static void test_report_survives_its_text_form(void **state)
 {
 	const struct reach_report report = {2, 21000, true, "tcp 192.0.2.10:80", ""};
@@ -107,6 +124,7 @@ int main(void)
 		cmocka_unit_test(test_only_failed_servers_make_a_service_unserved),
 		cmocka_unit_test(test_reachable_server_serves_with_fail_open),
 		cmocka_unit_test(test_better_result_counts_only_after_it_has_lasted),
+		cmocka_unit_test(test_servers_that_start_with_the_node_count_immediately),
 		cmocka_unit_test(test_report_survives_its_text_form),
 	};
 
