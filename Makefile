@@ -45,6 +45,7 @@ TMPFILESDIR := $(PREFIX)/lib/tmpfiles.d
 # firewalld does not search /usr/local.
 FIREWALLDDIR ?= $(patsubst /usr/local,/usr,$(PREFIX))/lib/firewalld/services
 UNITDIR ?= $(PREFIX)/lib/systemd/system
+PACEMAKER_DROP_IN = $(UNITDIR)/pacemaker.service.d/quorate-await-nodes.conf
 
 B ?= build$(if $(SAN),/san-$(subst $(comma),-,$(SAN)))
 O := $(B)/obj
@@ -332,6 +333,7 @@ install: all $(BUILT_PAGES) ## install into DESTDIR=, PREFIX=/usr and OCFDIR=/us
 	$(call install_to,644,$(EXAMPLEDIR),$(ALERT_RULES))
 	$(Q)ln -sf ../../../../libexec/quorate/join-conf $(DESTDIR)$(EXAMPLEDIR)/join-conf # existing hooks use this path
 	$(call install_to,644,$(UNITDIR),$(UNITS))
+	$(Q)$(INSTALL) -D -m 644 common/ocf/pacemaker-await-nodes.conf $(DESTDIR)$(PACEMAKER_DROP_IN)
 	$(call install_to,644,$(COMPLETIONDIR),$(COMPLETIONS))
 	$(Q)$(foreach t,$(filter quorate-%,$(TOOLS)),ln -sf quorate $(DESTDIR)$(COMPLETIONDIR)/$t; ):
 	$(Q)set -e; for f in $(ANSIBLE_FILES); do mode=644; ! grep -q '^#!/' ansible/$$f || mode=755; \
@@ -349,9 +351,10 @@ uninstall: ## remove the installed files
 		$(TOOLS:%=$(DESTDIR)$(SBINDIR)/%) $(DESTDIR)$(NEEDRESTARTDIR)/quorate.conf $(DESTDIR)$(FIREWALLDDIR)/quorate.xml \
 		$(foreach m,$(notdir $(MAN_PAGES)),$(DESTDIR)$(MANDIR)/man$(subst .,,$(suffix $m))/$m) \
 		$(addprefix $(DESTDIR)$(EXAMPLEDIR)/,join-conf $(notdir $(ALERT_RULES))) \
-		$(addprefix $(DESTDIR)$(UNITDIR)/,$(notdir $(UNITS))) \
+		$(addprefix $(DESTDIR)$(UNITDIR)/,$(notdir $(UNITS))) $(DESTDIR)$(PACEMAKER_DROP_IN) \
 		$(addprefix $(DESTDIR)$(COMPLETIONDIR)/,$(TOOLS))
-	$(Q)rmdir $(DESTDIR)$(AGENTDIR) $(DESTDIR)$(DTDDIR) $(DESTDIR)$(LIBEXECDIR) $(DESTDIR)$(EXAMPLEDIR) 2>/dev/null || :
+	$(Q)rmdir $(DESTDIR)$(AGENTDIR) $(DESTDIR)$(DTDDIR) $(DESTDIR)$(LIBEXECDIR) $(DESTDIR)$(EXAMPLEDIR) \
+		$(DESTDIR)$(dir $(PACEMAKER_DROP_IN)) 2>/dev/null || :
 # Installs by renaming, because Pacemaker may run an agent at any moment.
 install_to = $(if $(strip $3),$(Q)$(INSTALL) -d $(DESTDIR)$2 && for f in $3; do to=$(DESTDIR)$2/$$(basename $$f); \
 	$(INSTALL) -m $1 $$f $$to.new && mv -f $$to.new $$to || exit; done)

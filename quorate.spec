@@ -115,6 +115,8 @@ install -m 644 CHANGELOG.md %{buildroot}%{shared_docs}/NEWS
 %{_prefix}/lib/ocf/lib/quorate
 %dir %{_prefix}/lib/ocf/resource.d
 %{_prefix}/lib/ocf/resource.d/quorate
+%dir %{_prefix}/lib/systemd/system/pacemaker.service.d
+%{_prefix}/lib/systemd/system/pacemaker.service.d/quorate-await-nodes.conf
 %{_prefix}/lib/systemd/system/quorate-*
 %{_prefix}/lib/tmpfiles.d/quorate.conf
 %{_prefix}/libexec/quorate

@@ -492,6 +492,17 @@ static void rule_needrestart_restarts_cluster(const struct check_input *input,
 		"echo '$nrconf{override_rc}{qr(^(pacemaker|corosync|sbd))} = 0;' >/etc/needrestart/conf.d/zz-cluster.conf");
 }
 
+static void rule_late_nodes_fenced(const struct check_input *input, struct findings *findings)
+{
+	if (!host_fact_equals(input, "await-nodes", "missing"))
+		return;
+	findings_add(
+		findings,
+		"%s: dc-deadtime is 2s, but await-nodes does not run before Pacemaker: after a power failure, a node that boots a few seconds late is fenced",
+		host_node_name(input));
+	findings_add_fix(findings, "crm_attribute --name dc-deadtime --delete");
+}
+
 static void report_certificate(const struct check_input *input, const char *state,
 			       struct findings *findings)
 {
@@ -534,6 +545,7 @@ const struct check_rule host_rules[] = {
 	{"clocks-differ", .check_cluster = rule_clock_offset},
 	{"networkd-removes-addresses", .check_cluster = rule_networkd_removes_addresses},
 	{"networkd-removes-rules", .check_cluster = rule_networkd_removes_rules},
+	{"late-nodes-fenced", .check_cluster = rule_late_nodes_fenced},
 	{"daemon-replaced", .check_cluster = rule_daemon_binary_replaced},
 	{"mariadb-upgrade-pending", .check_resource = rule_mariadb_upgrade_pending},
 	{"needrestart-restarts-cluster", .check_cluster = rule_needrestart_restarts_cluster},

@@ -150,6 +150,16 @@ static void read_needrestart_units(const struct deadline *deadline, struct recor
 		host_set_fact(facts, "needrestart", "", units);
 }
 
+static void record_missing_await_nodes(const struct cib *cib, const struct deadline *deadline,
+				       struct record *facts)
+{
+	const char *const argv[] = {LIBEXECDIR "/await-nodes", "--is-enabled", NULL};
+
+	if (xml_attr_equals(cib_option_nvpair(cib, "dc-deadtime"), "value", "2s") &&
+	    !program_succeeds(argv, deadline, NULL))
+		host_set_fact(facts, "await-nodes", "", "missing");
+}
+
 /* Returns the version number at the start of the text, which is truncated in place. */
 static const char *truncate_after_version(char *text)
 {
@@ -532,6 +542,7 @@ void host_read_facts(const struct cib *cib, const char *node, struct record *fac
 		host_set_fact(facts, "program.", programs[i],
 			      access(programs[i], X_OK) ? "missing" : "there");
 	(void)proc_for_each_other_pid(record_old_binary_daemon, facts);
+	record_missing_await_nodes(cib, &deadline, facts);
 	ports_read_facts(cib, &deadline, facts);
 	if (systemd_scope_available()) {
 		networkd_read_facts(&deadline, facts);

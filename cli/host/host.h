@@ -24,6 +24,7 @@
  *	networks.IFNAME          the addresses of such an interface, with their prefixes
  *	networkd-rules           drops: systemd-networkd removes foreign routing policy rules
  *	needrestart              the cluster services that needrestart would restart
+ *	await-nodes              missing: the cluster has the recipes' dc-deadtime, but that script does not run before Pacemaker
  *	datadir.RESOURCE         the data directory that the mysql agent uses on this host
  *	data-version.RESOURCE    the MariaDB version that created or last upgraded the data directory
  *	server-version.RESOURCE  the installed MariaDB version

@@ -17,6 +17,7 @@ realservers=${servers//=/ masq }
 copy_configuration crm
 add_fence_devices 15 "${power[@]}"
 set_resource_defaults 100
+shorten_startup
 
 crm_configure <<END
 property stonith-enabled=true

@@ -16,6 +16,7 @@ copy_configuration pcs
 add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
+shorten_startup
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \
 	realservers="${servers//=/ masq }" balance=bytraffic check=http ip_forward=1 quiescent=true expire_nodest_conn=1 \

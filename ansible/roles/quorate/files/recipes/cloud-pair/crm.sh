@@ -17,6 +17,7 @@ PATH+=:/usr/libexec/quorate
 copy_configuration crm
 add_fence_devices 15 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
 set_resource_defaults "$stickiness"
+shorten_startup
 
 crm_configure <<END
 property stonith-enabled=true

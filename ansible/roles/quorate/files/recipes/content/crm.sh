@@ -16,6 +16,7 @@ reload_php=/usr/libexec/quorate/reload-php
 copy_configuration crm
 add_fence_devices 15 "${power[@]}"
 set_resource_defaults 100
+shorten_startup
 
 crm_configure <<END
 property stonith-enabled=true

@@ -14,6 +14,7 @@ PATH+=:/usr/libexec/quorate
 copy_configuration crm
 add_fence_devices 15 "${power[@]}"
 set_resource_defaults 100
+shorten_startup
 
 crm_configure <<END
 property stonith-enabled=true

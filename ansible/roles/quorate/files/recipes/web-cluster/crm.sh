@@ -20,11 +20,12 @@ service=(port=80 check=http)
 copy_configuration crm
 add_fence_devices 0 "${power[@]}"
 set_resource_defaults 100
+shorten_startup
 
 crm_configure <<END
 property stonith-enabled=true
 
-property load-threshold=0%
+property load-threshold=0% node-action-limit=20
 
 # Content and web servers
 primitive site ocf:quorate:rsync params directory=${site@Q} secrets_file=${secrets_file@Q} \

@@ -21,8 +21,9 @@ copy_configuration pcs
 add_fence_devices 0 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
+shorten_startup
 
-pcs -f new.cib property set load-threshold=0%
+pcs -f new.cib property set load-threshold=0% node-action-limit=20
 
 # Content and web servers
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
