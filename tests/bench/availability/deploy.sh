@@ -69,11 +69,18 @@ install_wiki()
 	done
 }
 
+# Follows the advice of `quorate check` about the only table of both applications that does not use InnoDB.
+convert_search_index()
+{
+	on "$1" mariadb -e 'ALTER TABLE wiki.searchindex ENGINE=InnoDB'
+}
+
 deploy_single_server()
 {
 	on "$single_server" sh -c 'cat >/root/install' <"$here/single-server" &&
 		on "$single_server" bash /root/install </dev/null &&
 		install_wiki localhost /etc/wordpress/db.secret "$single_server" &&
+		convert_search_index "$single_server" &&
 		wiki_server_block /etc/nginx/site.pem | on "$single_server" sh -c 'cat >>/srv/site/site.conf && systemctl reload nginx'
 }
 
@@ -89,6 +96,7 @@ add_wiki_to_cluster()
 	node_of address && source=$REPLY &&
 		on_every_node sh -c "$apt_install mediawiki" &&
 		install_wiki "$database_address" /etc/quorate/db-wiki.secret "${nodes[@]}" &&
+		node_of database && convert_search_index "$REPLY" &&
 		wiki_server_block /etc/quorate/site.pem "$source_address" | on "$source" sh -c 'cat >>/srv/site/site.conf' &&
 		eventually 30 load_site_conf "$source"
 }
