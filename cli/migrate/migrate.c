@@ -40,15 +40,22 @@ static void migrate_context_release(struct migrate_context *m)
 	buf_release(&m->commands);
 }
 
+/* A '<' is not enough: Apache's configuration starts with one too. */
+static bool text_looks_like_cib(const char *text)
+{
+	text += strspn(text, " \t\r\n");
+	return starts_with(text, "<?xml") || (*text == '<' && strstr(text, "<cib"));
+}
+
 /* Does not examine a pipe, which can be read only once. */
-static bool file_looks_like_xml(const char *file)
+static bool file_looks_like_cib(const char *file)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct stat st;
 
 	return !stat(file, &st) && S_ISREG(st.st_mode) &&
 	       !file_read_text(file, XML_DETECTION_SIZE_MAX, &text) &&
-	       text.data[strspn(text.data, " \t\r\n")] == '<';
+	       text_looks_like_cib(text.data);
 }
 
 /* Converts the CIB in `file`, or the running cluster's CIB if `file` is NULL. */
@@ -74,7 +81,7 @@ static int migrate_from_file(struct migrate_context *m, const char *file, const 
 	if (r)
 		return fault_set(&m->fault, FAULT_ARGS, r, "%s: %s", file,
 				 file_error_text(r, MIGRATE_FILE_SIZE_MAX, reason));
-	if (text.data[strspn(text.data, " \t\r\n")] == '<')
+	if (text_looks_like_cib(text.data))
 		return fault_set(
 			&m->fault, FAULT_ARGS, -EINVAL,
 			"%s: a CIB must be converted with --cib, without other files or --node",
@@ -169,7 +176,7 @@ static int migrate_run(const struct command_line *line)
 		if (!strcmp(line->arguments[i].option->name, "node"))
 			return command_usage_error(
 				line, "--node must precede the file that it applies to");
-	if (line->operand_count == 1 && !node && file_looks_like_xml(line->operands[0]))
+	if (line->operand_count == 1 && !node && file_looks_like_cib(line->operands[0]))
 		cib = line->operands[0];
 	plan_init(&m.plan);
 	r = cib || live ? migrate_from_cib(&m, cib) : migrate_from_files(&m);
