@@ -48,6 +48,15 @@ static bool is_outside_containers(pid_t pid)
 	return true;
 }
 
+/* Any user can give a process the name and title of nginx's master. */
+static bool was_started_by_administrator(pid_t pid)
+{
+	AUTO_BUF struct buf status = BUF_INIT, cgroup = BUF_INIT;
+
+	return (!proc_read(pid, "status", &status) && strstr(status.data, "\nUid:\t0\t")) ||
+	       (!proc_read(pid, "cgroup", &cgroup) && strstr(cgroup.data, ":/system.slice/nginx"));
+}
+
 static enum process_activity read_activity(const struct web_process *process, char state)
 {
 	AUTO_BUF struct buf function = BUF_INIT;
@@ -116,6 +125,8 @@ static int add_if_web_process(pid_t pid, void *all)
 	process.is_master = starts_with(title.data, process.is_nginx ? "nginx: master process" :
 								       "php-fpm: master process");
 	if (process.is_master && !is_outside_containers(pid))
+		return 0;
+	if (process.is_master && process.is_nginx && !was_started_by_administrator(pid))
 		return 0;
 	if (!process.is_master && !starts_with(title.data, "php-fpm: pool") &&
 	    (!starts_with(title.data, "nginx: worker process") ||

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The processes of nginx and php-fpm, from proc(5). A server in a container is never listed: a master
- * must share this process's PID namespace, network namespace and root directory.
+ * must share this process's PID namespace, network namespace and root directory. nginx's master must also
+ * run as root, or as a system service whose name starts with "nginx".
  */
 #pragma once
 
