@@ -62,7 +62,7 @@ int survey_real_servers(struct lb_config *lb_config, bool run_checks, long long 
 	struct survey s = {.unresolved_config = lb_config};
 	struct log log;
 	struct director_hooks hooks = {NULL, &log, on_check_result, &s};
-	bool off_link;
+	bool needs_active_node;
 	int r = loop_new(&s.loop, fault);
 
 	if (r)
@@ -74,7 +74,7 @@ int survey_real_servers(struct lb_config *lb_config, bool run_checks, long long 
 	if (!resolver_fill_addresses(&s.resolver, lb_config))
 		run_until(&s, limit_ms / 2);
 	s.unresolved_config = NULL;
-	off_link = any_server_is_off_link(lb_config);
+	needs_active_node = any_server_needs_active_node(lb_config);
 	*ret_report = (struct reach_report){.unserved_count = 0};
 	if (run_checks)
 		r = generation_new(&hooks, lb_config, NULL, &s.generation, fault);
@@ -85,7 +85,7 @@ int survey_real_servers(struct lb_config *lb_config, bool run_checks, long long 
 		*ret_report = find_unserved_services(s.generation, FAILURE_CONCLUSIVE);
 		report_config_imbalance(&s.generation->lb_config, ret_report);
 	}
-	ret_report->needs_active_node = off_link;
+	ret_report->needs_active_node = needs_active_node;
 	generation_free(&s.generation);
 	resolver_release(&s.resolver);
 	loop_free(&s.loop);

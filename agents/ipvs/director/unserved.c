@@ -16,29 +16,48 @@
 
 #define ROUTE_LOOKUP_TIMEOUT_MS 1000
 
-static bool is_off_link(const struct lb_server *server)
+/* Returns 0 or -errno. */
+static int lookup_host_route(struct inet address, struct route *ret_route)
 {
 	const struct deadline deadline = deadline_in(ROUTE_LOOKUP_TIMEOUT_MS);
 	AUTO_NETLINK struct netlink netlink = NETLINK_INIT;
-	struct inet address = server->ipvs.address;
+	const int r = netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL);
+
+	address.prefix = inet_address_bits(address.family);
+	return r ? r : route_lookup(&netlink, &address, ret_route);
+}
+
+static bool is_off_link(const struct lb_server *server)
+{
 	struct route route;
 	int r;
 
 	if (server->unresolved || server->ipvs.forward_method == IPVS_TUNNEL)
 		return false;
-	address.prefix = inet_address_bits(address.family);
-	r = netlink_open(&netlink, NETLINK_ROUTE, &deadline, NULL);
-	if (!r)
-		r = route_lookup(&netlink, &address, &route);
+	r = lookup_host_route(server->ipvs.address, &route);
 	/* Other errors come from a route that rejects the server, and no address would change that. */
 	return r ? r == -ENETUNREACH : route.gateway.family != 0;
 }
 
-bool any_server_is_off_link(const struct lb_config *lb_config)
+static bool needs_active_node(const struct lb_server *server)
+{
+	struct route route;
+
+	for (size_t i = 0; i < server->check_count; i++) {
+		const struct inet *source = &server->checks[i]->bind_address;
+
+		if (source->family &&
+		    (lookup_host_route(*source, &route) || route.type != RTN_LOCAL))
+			return true;
+	}
+	return is_off_link(server);
+}
+
+bool any_server_needs_active_node(const struct lb_config *lb_config)
 {
 	for (size_t i = 0; i < lb_config->service_count; i++)
 		for (size_t n = 0; n < lb_config->services[i].server_count; n++)
-			if (is_off_link(&lb_config->services[i].servers[n]))
+			if (needs_active_node(&lb_config->services[i].servers[n]))
 				return true;
 	return false;
 }
@@ -70,7 +89,7 @@ static bool counts_as_failed(const struct lb_service *service, const struct lb_s
 		    health_settle_time_ms(server))
 		return false;
 	return !(conditions & FAILURE_CONCLUSIVE) || !may_be_unreachable(state->check_outcome) ||
-	       !is_off_link(server);
+	       !needs_active_node(server);
 }
 
 static bool is_unserved(const struct config_generation *g, const struct lb_service *service,

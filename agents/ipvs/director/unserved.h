@@ -22,7 +22,7 @@ enum failure_condition {
 	/*
 	 * It has answered, or is on a directly connected network. Silence from elsewhere says nothing
 	 * on a node that does not serve: the servers' network may need an address that moves with the
-	 * service.
+	 * service. The same applies to a check that is sent from such an address.
 	 */
 	FAILURE_CONCLUSIVE = 1 << 2,
 };
@@ -34,5 +34,8 @@ struct reach_report find_unserved_services(const struct config_generation *gener
 /* Sets report->imbalance if the configuration has unbalanced braces. */
 void report_config_imbalance(const struct lb_config *lb_config, struct reach_report *report);
 
-/* Returns whether a NAT or directly routed server is not on a directly connected network. */
-bool any_server_is_off_link(const struct lb_config *lb_config);
+/*
+ * Returns whether a NAT or directly routed server is not on a directly connected network, or a check
+ * is sent from an address that this node lacks.
+ */
+bool any_server_needs_active_node(const struct lb_config *lb_config);
