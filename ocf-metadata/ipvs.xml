@@ -149,9 +149,10 @@ no fallback. Otherwise the remaining real servers continue to serve it.</longdes
       <longdesc lang="en">If no real server of a virtual service passes its health check, those that
 accept the check's connection keep their weights. A failure that they share,
 such as a database outage, then removes none of them. A server that refuses
-connections, is unreachable, has left the cluster or is drained stays out.
-This also applies with config, but not to a service with a fallback or with
-withdraw.</longdesc>
+connections, is unreachable, has left the cluster or is drained stays out. In
+an overload, servers that answer correctly but too late are kept even while
+others pass, if they have at least a third of the weight. This also applies
+with config, but not to a service with a fallback or with withdraw.</longdesc>
       <shortdesc lang="en">keep reachable servers if all health checks fail</shortdesc>
       <content type="boolean" default="false"/>
     </parameter>

@@ -122,7 +122,9 @@ const struct param ipvs_params[] = {
 		"If no real server of a virtual service passes its health check, those that accept "
 		"the check's connection keep their weights. A failure that they share, such as a "
 		"database outage, then removes none of them. A server that refuses connections, is "
-		"unreachable, has left the cluster or is drained stays out. This also applies with "
+		"unreachable, has left the cluster or is drained stays out. In an overload, servers "
+		"that answer correctly but too late are kept even while others pass, if they have at "
+		"least a third of the weight. This also applies with "
 		"config, but not to a service with a fallback or with withdraw."),
 	CHOICE_PARAM(
 		balance, "weight", balance_modes, "what the weights distribute",

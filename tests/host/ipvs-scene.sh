@@ -4,7 +4,7 @@
 # The ipvs agent with a simulated table, and web servers on 127.0.0.N. Source it after check_inside.
 #
 #	scene N...			starts these servers, which answer 200
-#	answer STATUS N...		makes them answer with that status, or "hang"
+#	answer STATUS N...		makes them answer with that status, "STATUS DELAY", or "hang"
 #	ipvs ACTION PARAMETER=VALUE...	runs the agent, and prints its exit code and exit reason
 #	control ARGUMENT...		runs quorate-ipvs
 #	uses [N...]			succeeds if exactly these servers get new connections

@@ -3,6 +3,7 @@
 """status-server.py ADDRESS PORT FILE
 
 Answers every request with the status code in FILE. While FILE contains "hang", it withholds its answers.
+A second number delays each answer by that many seconds.
 """
 
 import sys
@@ -14,9 +15,10 @@ from socketserver import ThreadingTCPServer
 
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
-        while not (status := Path(sys.argv[3]).read_text().strip()).isdigit():
+        while (words := Path(sys.argv[3]).read_text().split()) in ([], ["hang"]):
             time.sleep(0.05)
-        self.send_response(int(status))
+        time.sleep(float(words[1]) if words[1:] else 0)
+        self.send_response(int(words[0]))
         self.send_header("Content-Length", "0")
         self.end_headers()
 

@@ -213,10 +213,60 @@ static void test_wrong_answers_do_not_lower_the_ranking(void **state)
 	assert_int_equal(service_health_for_ranking(&s.service, s.inputs, false), SERVICE_DOWN);
 }
 
+/* Returns the servers that get connections, as a bit mask. */
+static unsigned int servers_in_use(struct scene *s)
+{
+	AUTO_IPVS_TABLE struct ipvs_table table = IPVS_TABLE_INIT;
+	unsigned int mask = 0;
+
+	build_table(s, &table);
+	for (unsigned int i = 0; i < SERVERS; i++)
+		mask |= weight_in(&table, i) > 0 ? 1U << i : 0;
+	return mask;
+}
+
+static void test_late_servers_stay_if_they_have_a_third_of_the_weight(void **state)
+{
+	static const unsigned int expected[SERVERS] = {0x6, 0x7, 0x7};
+	struct scene s;
+
+	for (size_t late = 0; late < SERVERS; late++) {
+		scene_init(&s, 0, true, true);
+		s.inputs[late] = input_of(WRONG_ANSWER);
+		s.inputs[late].answers_late = true;
+		assert_int_equal(servers_in_use(&s), expected[late]);
+	}
+	s.inputs[1] = input_of(WRONG_ANSWER);
+	assert_int_equal(servers_in_use(&s), 0x5);
+	s.service.fails_open = false;
+	assert_int_equal(servers_in_use(&s), 0x1);
+	s.service.fails_open = s.inputs[2].node_unready = true;
+	assert_int_equal(servers_in_use(&s), 0x1);
+}
+
+static void test_withdrawn_nodes_come_last_while_no_node_is_ready(void **state)
+{
+	struct scene s;
+
+	scene_init(&s, 0, true, true);
+	for (size_t i = 0; i < SERVERS; i++)
+		s.inputs[i].node_unready = true;
+	s.inputs[2].node_withdrawn = true;
+	assert_int_equal(servers_in_use(&s), 0x3);
+	s.inputs[0].alive = s.inputs[1].alive = false;
+	assert_int_equal(servers_in_use(&s), 0x4);
+	s.inputs[2].alive = false;
+	assert_int_equal(servers_in_use(&s), 0x3);
+	s.inputs[0].reachable = s.inputs[1].reachable = false;
+	assert_int_equal(servers_in_use(&s), 0x4);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_most_preferred_servers_get_connections),
+		cmocka_unit_test(test_late_servers_stay_if_they_have_a_third_of_the_weight),
+		cmocka_unit_test(test_withdrawn_nodes_come_last_while_no_node_is_ready),
 		cmocka_unit_test(test_table_is_never_empty_during_a_change),
 		cmocka_unit_test(test_node_attribute_never_activates_the_fallback),
 		cmocka_unit_test(test_persistent_service_keeps_servers_only_while_all_fail),

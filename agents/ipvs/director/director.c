@@ -66,6 +66,8 @@ static void director_update_node_state(struct director *d, const struct planned_
 	if (lb_config->node_attribute)
 		node = membership_node_name(&d->membership, lb_config, address);
 	state->node_unready = node && ready_nodes_exclude(&d->ready_nodes, node);
+	state->node_withdrawn = state->node_unready &&
+				!ready_nodes_has_value(&d->ready_nodes, node);
 	if (lb_config->node_attribute && state->node_unready != was_unready)
 		events_report_node_readiness(&d->notifier, lb_config->node_attribute, server,
 					     state->node_unready);
@@ -93,7 +95,10 @@ static void director_update_server_state(struct director *d, size_t id, long lon
 	g->server_table_inputs[id] = (struct server_table_input){
 		.alive = state->alive,
 		.reachable = state->reachable,
+		.answers_late = state->answers_late,
+		.port_is_closed = state->port_is_closed,
 		.node_unready = state->node_unready,
+		.node_withdrawn = state->node_withdrawn,
 		.omit_from_table = state->omit_from_table,
 		.omit_unless_kept =
 			!state->alive &&

@@ -169,6 +169,8 @@ static bool can_inherit_prober(const struct config_generation *g,
 
 		if (!before->check_results[i].state_known || b->tls ||
 		    strcmp(a->dedup_key, b->dedup_key) != 0 ||
+		    old->servers[a->used_by_server_id].service->fails_open !=
+			    plan->servers[b->used_by_server_id].service->fails_open ||
 		    a->target.server_has_vip != b->target.server_has_vip ||
 		    !ipvs_key_same(&a->target.service_key, &b->target.service_key))
 			return false;
@@ -296,11 +298,10 @@ bool generation_poll_sole_changed_server(struct config_generation *g, size_t *re
 		generation_read_check_result(g, i);
 		/* Beyond one, the exact number of servers does not matter. */
 		for (size_t id = 0; servers < 2 && id < plan->server_count; id++)
-			for (size_t k = 0; k < plan->servers[id].check_count; k++)
-				if (plan->servers[id].check_indices[k] == i) {
-					*ret_server = id;
-					servers++;
-				}
+			if (planned_server_uses_check(&plan->servers[id], i)) {
+				*ret_server = id;
+				servers++;
+			}
 	}
 	return servers == 1;
 }

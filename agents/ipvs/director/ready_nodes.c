@@ -24,8 +24,10 @@ static void record_result(struct ready_nodes *nodes, char *output, const struct 
 
 	nodes->names = BUF_INIT;
 	while (node_attribute_parse_next(&output, &node, &value))
-		if (!strcmp(value, "1"))
+		if (*value) {
+			buf_adds(&nodes->names, strcmp(value, "1") ? "0" : "1");
 			buf_add(&nodes->names, node, strlen(node) + 1);
+		}
 	nodes->query_fault = *fault;
 	if (buf_error(&nodes->names))
 		(void)fault_no_memory(&nodes->query_fault);
@@ -96,13 +98,24 @@ void ready_nodes_follow(struct ready_nodes *nodes, const char *attribute)
 		loop_timer_set(&nodes->poll_timer, 0);
 }
 
-bool ready_nodes_exclude(const struct ready_nodes *nodes, const char *node_name)
+/* Returns '1' if the node is ready, '0' if it has another value, and otherwise 0. */
+static char find_value(const struct ready_nodes *nodes, const char *node_name)
 {
 	const struct buf *names = &nodes->names;
 
 	/* Pacemaker ignores the case of node names. */
 	for (size_t at = 0; at < names->length; at += strlen(names->data + at) + 1)
-		if (!strcasecmp(names->data + at, node_name))
-			return false;
-	return nodes->state == READY_NODES_KNOWN;
+		if (!strcasecmp(names->data + at + 1, node_name))
+			return names->data[at];
+	return 0;
+}
+
+bool ready_nodes_exclude(const struct ready_nodes *nodes, const char *node_name)
+{
+	return nodes->state == READY_NODES_KNOWN && find_value(nodes, node_name) != '1';
+}
+
+bool ready_nodes_has_value(const struct ready_nodes *nodes, const char *node_name)
+{
+	return find_value(nodes, node_name);
 }

@@ -33,7 +33,7 @@ struct ready_nodes {
 	enum ready_nodes_state state;
 	char attribute[NODE_ATTRIBUTE_NAME_LENGTH_MAX + 1];
 	struct fault query_fault; /* set in READY_NODES_FAILED */
-	struct buf names;	  /* of the ready nodes, each followed by a null byte */
+	struct buf names; /* for each node with a value: '1' or '0', its name, a null byte */
 	struct child *child;
 	struct buf output, errors; /* of `child` */
 	struct loop_timer poll_timer;
@@ -44,3 +44,6 @@ void ready_nodes_follow(struct ready_nodes *nodes, const char *attribute);
 
 /* Returns whether the node's value is known to be unset or other than 1. */
 bool ready_nodes_exclude(const struct ready_nodes *nodes, const char *node_name);
+
+/* Returns whether the last query found any value on the node. */
+bool ready_nodes_has_value(const struct ready_nodes *nodes, const char *node_name);

@@ -10,7 +10,7 @@
 #include "ipvs/prober/plan.h"
 
 /*
- * Sets state_known, alive, reachable, check_outcome and check_reason. The server is up if its name resolves,
+ * Sets the members that follow from the checks' results. The server is up if its name resolves,
  * its node is in the cluster, and all its checks succeed. The first failure supplies the reason.
  */
 static void combine_check_results(const struct planned_server *server,
@@ -21,6 +21,8 @@ static void combine_check_results(const struct planned_server *server,
 
 	state->state_known = !(s->unresolved && state->name_pending);
 	state->alive = state->reachable = !s->unresolved && !state->departed_node;
+	state->answers_late = state->alive;
+	state->port_is_closed = false;
 	if (!state->alive) {
 		state->check_outcome = s->unresolved ? OUTCOME_NAME_UNRESOLVED : OUTCOME_NODE_LEFT;
 		(void)snprintf(state->check_reason, sizeof(state->check_reason), "%.60s %s",
@@ -32,11 +34,17 @@ static void combine_check_results(const struct planned_server *server,
 		const struct check_result *result = &results[server->check_indices[i]];
 
 		state->state_known &= result->state_known;
+		state->answers_late &= result->alive || result->answers_late;
 		state->alive &= result->state_known && result->alive;
 		state->reachable &= result->alive || result->reachable;
 		if (!deciding ||
 		    (deciding->alive && (!result->alive || deciding->last_outcome == OUTCOME_OK)))
 			deciding = result;
+	}
+	if (server->has_port_test) {
+		const struct check_result *result = &results[server->port_test_index];
+
+		state->port_is_closed = result->state_known && !result->alive;
 	}
 	state->check_outcome = deciding ? deciding->last_outcome : OUTCOME_OK;
 	memcpy(state->check_reason, deciding ? deciding->reason : "",

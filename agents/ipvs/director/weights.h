@@ -17,8 +17,10 @@ struct planned_server;
 /* The state of one server. Starts zeroed and survives reloads. */
 struct server_state {
 	bool state_known, alive;
-	bool reachable; /* each of its checks passes, or at least reaches it */
-	bool was_up;	/* server_counts_as_up() at some time since the daemon started */
+	bool reachable;	     /* each of its checks passes, or at least reaches it */
+	bool answers_late;   /* each of its checks passes, or would with a longer timeout */
+	bool port_is_closed; /* its port test fails; see planned_server */
+	bool was_up;	     /* server_counts_as_up() at some time since the daemon started */
 	long long reachable_changed_at;
 	long long alive_changed_at; /* last up/down change, in CLOCK_MONOTONIC nanoseconds */
 	long long recovered_at;	    /* time of the last recovery; 0 if it was never down */
@@ -33,7 +35,8 @@ struct server_state {
 	int bytraffic_weight; /* weight from balance=bytraffic, or 0 */
 	/* set by the caller: name of the server's cluster node if that has left, or NULL */
 	const char *departed_node;
-	bool node_unready; /* set by the caller: its node's node_attribute is not 1 */
+	bool node_unready;   /* set by the caller: its node's node_attribute is not 1 */
+	bool node_withdrawn; /* set by the caller: that attribute has no value */
 	bool name_pending; /* set by the caller: if it is unresolved, the first lookup may still succeed */
 	bool had_result; /* `state_known` at some time since the daemon started */
 	bool in_slow_start;

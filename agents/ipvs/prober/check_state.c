@@ -40,6 +40,14 @@ enum check_state_change check_state_server_reached(struct check_state *state, lo
 	return set_reachable(&state->result, true);
 }
 
+enum check_state_change check_state_late_probe_ended(struct check_state *state, bool succeeded)
+{
+	const bool changed = succeeded != state->result.answers_late;
+
+	state->result.answers_late = succeeded;
+	return changed && !state->result.alive ? CHECK_STATE_REACH_CHANGED : CHECK_STATE_SAME;
+}
+
 static enum check_state_change count_outcome(struct check_state *state, long long now,
 					     long long duration,
 					     const struct probe_outcome *outcome)
@@ -90,6 +98,9 @@ enum check_state_change check_state_update(struct check_state *state, long long 
 	if (outcome->code != OUTCOME_OK && outcome->code != OUTCOME_NONE &&
 	    state->reached_at < now - duration)
 		reach = set_reachable(&state->result, false);
+	if (outcome->code != OUTCOME_TIMEOUT && outcome->code != OUTCOME_NONE &&
+	    check_state_late_probe_ended(state, false) != CHECK_STATE_SAME)
+		reach = CHECK_STATE_REACH_CHANGED;
 	return change == CHECK_STATE_SAME ? reach : change;
 }
 

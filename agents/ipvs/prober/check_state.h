@@ -41,6 +41,8 @@ struct check_result {
 	bool alive;
 	/* the server accepted the latest probe's connection or replied to its datagram, even wrongly */
 	bool reachable;
+	/* the probe that ended last had timed out, but then got the right response */
+	bool answers_late;
 	bool weight_is_percent;
 	int weight; /* reported by the last successful probe (see struct probe_outcome) */
 	enum outcome_code last_outcome;
@@ -65,7 +67,7 @@ struct check_state {
 enum check_state_change {
 	CHECK_STATE_SAME,
 	CHECK_STATE_WEIGHT_CHANGED, /* still up, with a different weight */
-	CHECK_STATE_REACH_CHANGED,  /* still not up, but became reachable or unreachable */
+	CHECK_STATE_REACH_CHANGED,  /* still not up, but `reachable` or `answers_late` changed */
 	CHECK_STATE_CHANGED,	    /* went up or down, or became known */
 };
 
@@ -75,6 +77,9 @@ void check_state_probe_started(struct check_state *state, long long now);
 
 /* Records that a running probe has reached the server. */
 enum check_state_change check_state_server_reached(struct check_state *state, long long now);
+
+/* Records the end of a probe whose timeout has been counted already. */
+enum check_state_change check_state_late_probe_ended(struct check_state *state, bool succeeded);
 
 /* After a success, the caller cancels the other probes. */
 enum check_state_change check_state_update(struct check_state *state, long long now,

@@ -3,12 +3,20 @@
 #include "ipvs/prober/plan.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <string.h>
 
 #include "base/buf.h"
 #include "ipvs/check/kind.h"
 #include "ipvs/check/pattern.h"
 #include "ipvs/prober/tls.h"
+
+static const struct lb_check port_test = {.kind = CHECK_CONNECT,
+					  .interval_ms = 5000,
+					  .timeout_ms = 2000,
+					  .retry_interval_ms = 1000,
+					  .fall = 2,
+					  .rise = 1};
 
 /*
  * Appends a number as hexadecimal digits in reverse order. The order does not matter because keys
@@ -82,7 +90,8 @@ static void dedup_key_build(struct buf *key, const struct check_target *target)
 				     check->use_tcp,
 				     check->follow_redirects,
 				     check->dns_noerror_suffices,
-				     url->negate_body_regex};
+				     url->negate_body_regex,
+				     check == &port_test};
 	const char *const texts[] = {check->ca_file,
 				     check->client_cert.file,
 				     check->client_cert.key_file,
@@ -143,6 +152,20 @@ static int plan_add_check(struct probe_plan *plan, const struct planned_server *
 	return added->dedup_key ? 0 : -ENOMEM;
 }
 
+/* The server's checks start at plan->checks[first]. */
+static bool needs_port_test(const struct probe_plan *plan, const struct planned_server *server,
+			    size_t first)
+{
+	const struct ipvs_server *real = &server->config->ipvs;
+
+	for (size_t i = first; i < plan->check_count; i++)
+		if (plan->checks[i].target.port == real->port &&
+		    inet_same_address(&plan->checks[i].target.address, &real->address))
+			return false;
+	return first < plan->check_count && server->service->fails_open && real->port &&
+	       server->service->ipvs.key.protocol == IPPROTO_TCP;
+}
+
 /* Enters the service's servers in the plan, and lists their checks. Returns 0 or -ENOMEM. */
 static int plan_add_service(struct probe_plan *plan, const struct lb_service *service)
 {
@@ -151,6 +174,7 @@ static int plan_add_service(struct probe_plan *plan, const struct lb_service *se
 
 	for (size_t n = 0; !r && (server = service_server_at(service, n)); n++) {
 		struct planned_server *planned = &plan->servers[server->id];
+		const size_t first = plan->check_count;
 
 		planned->config = server;
 		planned->service = service;
@@ -166,6 +190,9 @@ static int plan_add_service(struct probe_plan *plan, const struct lb_service *se
 			for (size_t u = 0; !r && u < urls; u++)
 				r = plan_add_check(plan, planned, check, &check->urls[u]);
 		}
+		planned->has_port_test = !r && needs_port_test(plan, planned, first);
+		if (planned->has_port_test)
+			r = plan_add_check(plan, planned, &port_test, NULL);
 	}
 	return r;
 }
@@ -203,7 +230,9 @@ static int plan_merge_equal_checks(struct probe_plan *plan)
 	for (size_t i = 0; i < plan->check_count; i++) {
 		struct planned_check check = plan->checks[i];
 		struct planned_server *server = &plan->servers[check.used_by_server_id];
-		size_t *index = ARRAY_APPEND(server->check_indices, server->check_count);
+		size_t *index = check.target.check == &port_test ?
+					&server->port_test_index :
+					ARRAY_APPEND(server->check_indices, server->check_count);
 
 		if (!index)
 			return -ENOMEM;
@@ -259,6 +288,14 @@ const struct planned_check *plan_find_check(const struct probe_plan *plan,
 		return NULL;
 	return bsearch(check, plan->checks, plan->check_count, sizeof(*plan->checks),
 		       plan_compare_checks);
+}
+
+bool planned_server_uses_check(const struct planned_server *server, size_t index)
+{
+	for (size_t k = 0; k < server->check_count; k++)
+		if (server->check_indices[k] == index)
+			return true;
+	return server->has_port_test && server->port_test_index == index;
 }
 
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n)

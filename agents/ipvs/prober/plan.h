@@ -31,6 +31,12 @@ struct planned_server {
 	bool is_fallback;
 	size_t *check_indices; /* owned: indices of plan.checks */
 	size_t check_count;
+	/*
+	 * With fail_open, if no check connects to the port that clients use: a check of only that port.
+	 * It is not in check_indices, because it never marks the server down.
+	 */
+	bool has_port_test;
+	size_t port_test_index;
 };
 
 struct probe_plan {
@@ -51,6 +57,9 @@ void probe_plan_release(struct probe_plan *plan);
 /* Returns the plan's check with the same key as `check`, or NULL. */
 const struct planned_check *plan_find_check(const struct probe_plan *plan,
 					    const struct planned_check *check);
+
+/* Returns whether plan.checks[index] is one of the server's checks, or its port test. */
+bool planned_server_uses_check(const struct planned_server *server, size_t index);
 
 /* Returns the service's n-th server, counting the fallbacks after the real servers, or NULL. */
 const struct lb_server *service_server_at(const struct lb_service *service, size_t n);

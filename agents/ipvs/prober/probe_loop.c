@@ -17,6 +17,7 @@
 
 #define PROBE_READ_SIZE 16384 /* bytes read at a time */
 #define PROBE_READS_BEFORE_YIELD 4
+#define PROBE_LATE_RESPONSE_TIMEOUTS 6
 #define PROBE_LOOP_EVENTS_MAX 128
 #define PROBE_LOOP_STALL_THRESHOLD_NS 500000000LL /* a timer this late indicates a stall */
 
@@ -38,6 +39,8 @@ struct probe {
 	/* start time, and the latest time to which the deadline may be extended */
 	long long started_at, max_deadline;
 	probe_done_fn *on_done;
+	probe_late_end_fn *on_late_end; /* or NULL */
+	bool is_late;			/* on_done has reported its timeout */
 	void *callback_data;
 	const struct check_target *target;
 	const struct check_type *check_type;
@@ -478,7 +481,36 @@ static void probe_finish(struct probe *probe)
 	const struct probe_outcome outcome = probe->exchange.outcome;
 
 	probe_cancel(probe);
+	if (probe->is_late)
+		probe->on_late_end(outcome.code == OUTCOME_OK, probe->callback_data);
+	else
+		probe->on_done(probe, &outcome, probe->loop->now - probe->started_at,
+			       probe->callback_data);
+}
+
+void probe_await_late_response(struct probe *probe, probe_late_end_fn *ended)
+{
+	probe->on_late_end = ended;
+}
+
+/* Reports the timeout that the probe's outcome holds, and keeps the probe running. Returns false if it must end. */
+static bool probe_continue_late(struct probe *probe)
+{
+	const struct probe_outcome outcome = probe->exchange.outcome;
+	const struct lb_check *check = probe->target->check;
+
+	/* The next probe would need a fixed source port. */
+	if (outcome.code != OUTCOME_TIMEOUT || !probe->on_late_end || probe->is_late ||
+	    probe->transport != TRANSPORT_TCP || check->bind_port)
+		return false;
+	probe->max_deadline =
+		probe->started_at + PROBE_LATE_RESPONSE_TIMEOUTS * check->timeout_ms * NS_PER_MS;
+	if (timer_heap_set(&probe->loop->timers, &probe->deadline_timer, probe->max_deadline))
+		return false;
+	probe->is_late = true;
+	probe->exchange.outcome = OUTCOME_INIT;
 	probe->on_done(probe, &outcome, probe->loop->now - probe->started_at, probe->callback_data);
+	return true;
 }
 
 static void probe_on_timeout(struct timer_heap_entry *timer)
@@ -496,7 +528,8 @@ static void probe_on_timeout(struct timer_heap_entry *timer)
 		outcome_set(outcome, OUTCOME_OK, "no response, and none is required");
 	else
 		outcome_set(outcome, OUTCOME_TIMEOUT, "no complete response in %lld ms", timeout);
-	probe_finish(probe);
+	if (!probe_continue_late(probe))
+		probe_finish(probe);
 }
 
 static void probe_handle_events(struct probe *probe, uint32_t events)

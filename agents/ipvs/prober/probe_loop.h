@@ -54,6 +54,14 @@ int probe_loop_open(struct probe_loop *loop);
 int probe_loop_add_probe(struct probe_loop *loop, const struct check_target *target,
 			 probe_done_fn *done, void *data, struct probe **ret_probe);
 
+typedef void probe_late_end_fn(bool succeeded, void *data);
+
+/*
+ * Lets the probe continue if it times out after connecting, to tell a slow server from a hung one.
+ * done() still reports the timeout. ended() follows with the same data, within six timeouts of the start.
+ */
+void probe_await_late_response(struct probe *probe, probe_late_end_fn *ended);
+
 /* Cancels a probe without calling done(). */
 void probe_cancel(struct probe *probe);
 

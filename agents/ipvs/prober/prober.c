@@ -40,17 +40,19 @@ static void shared_result_write(struct shared_result *cell, const struct check_r
 
 void check_result_sanitize(struct check_result *result)
 {
-	unsigned char bits[4];
+	unsigned char bits[5];
 
 	/* A bool that is neither 0 nor 1 is undefined behaviour when it is read as one. */
 	memcpy(&bits[0], &result->state_known, 1);
 	memcpy(&bits[1], &result->alive, 1);
 	memcpy(&bits[2], &result->weight_is_percent, 1);
 	memcpy(&bits[3], &result->reachable, 1);
+	memcpy(&bits[4], &result->answers_late, 1);
 	result->state_known = bits[0] == 1;
 	result->alive = bits[1] == 1;
 	result->weight_is_percent = bits[2] == 1;
 	result->reachable = bits[3] == 1;
+	result->answers_late = bits[4] == 1;
 	if ((unsigned int)result->last_outcome >= OUTCOME_COUNT)
 		result->last_outcome = OUTCOME_NONE;
 	result->weight = MAX(result->weight, OUTCOME_NO_WEIGHT);
@@ -134,6 +136,13 @@ static void prober_on_server_reached(void *data)
 		prober_publish_result(c, check_state_server_reached(&c->state, c->loop->now));
 }
 
+static void prober_on_late_probe_ended(bool succeeded, void *data)
+{
+	struct scheduled_check *c = data;
+
+	prober_publish_result(c, check_state_late_probe_ended(&c->state, succeeded));
+}
+
 /* Returns one of the services that use the check. */
 static const struct lb_service *service_of_check(const struct scheduled_check *c)
 {
@@ -190,10 +199,15 @@ static void prober_on_probe_done(struct probe *probe, const struct probe_outcome
 static bool prober_start_probe(struct scheduled_check *c)
 {
 	for (size_t i = 0; i < c->max_parallel_probes; i++)
-		if (!c->running_probes[i])
-			return !probe_loop_add_probe(c->loop, &c->planned->target,
-						     prober_on_probe_done, c,
-						     &c->running_probes[i]);
+		if (!c->running_probes[i]) {
+			if (probe_loop_add_probe(c->loop, &c->planned->target, prober_on_probe_done,
+						 c, &c->running_probes[i]))
+				return false;
+			if (c->state.fails_open)
+				probe_await_late_response(c->running_probes[i],
+							  prober_on_late_probe_ended);
+			return true;
+		}
 	return false;
 }
 

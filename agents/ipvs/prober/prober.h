@@ -30,7 +30,7 @@ struct probe_plan;
 struct shared_result {
 	uint32_t seqlock; /* odd during a write */
 	uint32_t
-		change_count; /* counts changes of result.state_known, .alive, .reachable and .weight */
+		change_count; /* counts changes of result.state_known, .alive, .reachable, .answers_late and .weight */
 	struct check_result result;
 };
 
