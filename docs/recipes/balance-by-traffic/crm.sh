@@ -23,7 +23,7 @@ crm_configure <<END
 property stonith-enabled=true
 
 primitive balancer ocf:quorate:ipvs params vip=${vip@Q} port=${port@Q} realservers=${realservers@Q} \
-	balance=bytraffic check=http ip_forward=1 quiescent=true expire_nodest_conn=1 \
+	balance=bytraffic check=http check_status=200-399,401 fail_open=true ip_forward=1 quiescent=true expire_nodest_conn=1 \
 	${sync_interface:+sync_interface=${sync_interface@Q} sync_id=${sync_id@Q}} \
 	op start timeout=60s op stop timeout=30s op promote timeout=60s op demote timeout=30s \
 	op monitor interval=10s timeout=20s op monitor interval=11s timeout=20s role=Promoted

@@ -11,6 +11,7 @@ cd "$(dirname "$0")"
 http='HTTP_GET {
             url {
                 path /
+                status_code 200-499
             }
             connect_timeout 3
         }'

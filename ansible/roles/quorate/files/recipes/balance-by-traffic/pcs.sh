@@ -19,7 +19,8 @@ set_resource_defaults 100
 shorten_startup
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \
-	realservers="${servers//=/ masq }" balance=bytraffic check=http ip_forward=1 quiescent=true expire_nodest_conn=1 \
+	realservers="${servers//=/ masq }" balance=bytraffic check=http check_status=200-399,401 fail_open=true \
+	ip_forward=1 quiescent=true expire_nodest_conn=1 \
 	${sync_interface:+"sync_interface=$sync_interface" "sync_id=$sync_id"} \
 	op start timeout=60s stop timeout=30s promote timeout=60s demote timeout=30s \
 	monitor interval=10s timeout=20s monitor interval=11s timeout=20s role=Promoted

@@ -14,8 +14,9 @@ join_conf="/usr/libexec/quorate/join-conf /etc/nginx/conf.d/site.conf"
 reload_php=/usr/libexec/quorate/reload-php
 
 service=(port=80 check=http)
-# Port 80 may then redirect, and so may the start page.
-[[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443 check_status=200-399)
+[[ ! $https =~ ^(yes|true)$ ]] || service=("port=80,443" check=https check_port=443)
+# The start page may redirect, or ask for a password.
+service+=("check_status=200-399,401")
 
 copy_configuration crm
 add_fence_devices 0 "${power[@]}"
