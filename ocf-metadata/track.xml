@@ -59,10 +59,10 @@ times. Otherwise the first result decides.</longdesc>
       <content type="boolean" default="false"/>
     </parameter>
     <parameter name="stop_delay" unique="0" required="0" reloadable="1">
-      <longdesc lang="en">If the check was passing, a stop waits this long after it has deleted the
-attribute. A load balancer can then drain the node before the resources that
-are ordered before this one stop. The wait ends before the stop's timeout.
-Units: ms, s (the default), min, h, d. Range: 0 to 1d.</longdesc>
+      <longdesc lang="en">A stop waits this long after it has deleted the attribute. A load balancer can
+then drain the node before the resources that are ordered before this one
+stop. The wait ends before the stop's timeout. Units: ms, s (the default),
+min, h, d. Range: 0 to 1d.</longdesc>
       <shortdesc lang="en">time to drain the node in a stop</shortdesc>
       <content type="string" default="0s"/>
     </parameter>

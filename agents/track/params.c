@@ -76,7 +76,7 @@ const struct param track_params[] = {
 		.max = ONE_DAY_MS,
 		.reloadable = true,
 		.brief = "time to drain the node in a stop",
-		.help = "If the check was passing, a stop waits this long after it has deleted the "
+		.help = "A stop waits this long after it has deleted the "
 			"attribute. A load balancer can then drain the node before the resources that "
 			"are ordered before this one stop. The wait ends before the stop's timeout.",
 	},

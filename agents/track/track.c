@@ -180,14 +180,15 @@ static void wait_for_drain(const struct call *call, long long delay_ms)
 static int track_stop_instance(struct call *call, const void *config)
 {
 	const struct track_config *c = config;
-	const bool was_passing = recorded_health(call).passing;
+	/* A failing node gets clients too while no node passes. */
+	const bool was_running = recorded_health(call).has_result;
 
 	(void)record_set(&call->run_record, TRACK_PASSING_KEY, NULL);
 	(void)record_set(&call->run_record, TRACK_CONTRARY_RESULTS_KEY, NULL);
 	(void)record_set(&call->run_record, TRACK_CAUSE_KEY, NULL);
 	if (c->attribute)
 		(void)cached_attribute_set(call, c->attribute, NULL);
-	if (was_passing)
+	if (was_running)
 		wait_for_drain(call, c->stop_delay);
 	return 0;
 }
