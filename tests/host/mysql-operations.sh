@@ -87,3 +87,13 @@ shows_errant() {
 has_received() {
 	sql "$1" 'SHOW SLAVE STATUS' | grep -w "$(sql "$2" 'SELECT @@gtid_binlog_pos')"
 }
+
+# request_admission N: sends the request of an address that waits on that node.
+request_admission() {
+	python3 -c '
+import socket, sys
+control = socket.socket(socket.AF_UNIX)
+control.connect(sys.argv[1])
+control.sendall(b"admit 1 writer\n")
+control.recv(1)' "$WORK/rundir$1/mysql-db.state.sock"
+}

@@ -62,11 +62,8 @@ static void store_authority(struct watcher *w, enum dual_authority authority)
 
 void handover_on_release_request(struct watcher *w, const struct peer_query *query)
 {
-	if (query->sender_id == peers_self(w->peers).nodeid)
-		return;
-	w->handover.peer_request = *query;
-	if (other_watcher_is_older(w)) /* no announcement will follow */
-		store_authority(w, AUTHORITY_PEER);
+	if (query->sender_id != peers_self(w->peers).nodeid)
+		w->handover.peer_request = *query;
 }
 
 /* The sender also waits for the delivery, so that both nodes see the announcements in the same order. */
@@ -106,6 +103,10 @@ void handover_on_report(struct watcher *w, const struct peer_report *report)
 {
 	struct handover *h = &w->handover;
 
+	/* A watcher of 0.3.0 will not announce its admission. Only its answer to its own query shows that. */
+	if (report->guards_address && !report->announces_address && h->peer_request.sender_id &&
+	    same_query(&report->in_reply_to, &h->peer_request))
+		store_authority(w, AUTHORITY_PEER);
 	if (!h->own_request.sender_id || !same_query(&report->in_reply_to, &h->own_request) ||
 	    !strcmp(report->vote.node, w->local_node) || report->state == STATE_DOWN)
 		return;
