@@ -205,7 +205,7 @@ static enum instance_diagnosis detect_primary_warning(const struct instance_fact
 		return DIAGNOSIS_APPLIER_STOPPED;
 	if (f->lag_exceeds_limit)
 		return DIAGNOSIS_LAG;
-	if (f->dual_primary && f->lag_s > DUAL_PRIMARY_JOIN_LAG_MAX_S)
+	if (f->dual_primary && f->has_backlog && f->lag_s > DUAL_PRIMARY_JOIN_LAG_MAX_S)
 		return DIAGNOSIS_SLOW_TAKEOVER;
 	return f->max_connections_reached ? DIAGNOSIS_MAX_CONNECTIONS : DIAGNOSIS_NONE;
 }
