@@ -126,7 +126,7 @@ void doubt_load(struct context *ctx);
 void doubt_load_kind(struct context *ctx, enum doubt_kind kind);
 
 /*
- * Logs the cause and stores it durably. A suspicion does not replace another cause of its kind. `detail` is a
+ * Logs the cause and stores it durably. See doubt_replaces() for an existing one. `detail` is a
  * line for the administrator, or NULL. If the marker cannot be written, the doubt lasts until the next load.
  */
 int doubt_raise(struct context *ctx, enum doubt_cause cause, const char *detail);
@@ -139,6 +139,11 @@ bool doubt_load_notes(const struct context *ctx, struct record *notes);
 
 /* Durably ends the doubt of that kind. */
 int doubt_settle(struct context *ctx, enum doubt_kind kind);
+
+/* Appends the alert for a promotion of unproven tables. It starts with WRITTEN_TABLES_ALERT if it can name them. */
+void doubt_print_promotion_alert(const struct context *ctx, struct buf *alert);
+#define WRITTEN_TABLES_ALERT                                                                       \
+	"this node was promoted after an unclean stop, because no node had proven data: check the tables "
 
 /*
  * A data error proves that a replica has differed from the primary. Its applier can pass the error because the

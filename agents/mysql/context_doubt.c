@@ -9,6 +9,7 @@
 #include "mysql/context.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "mysql/state/doubt_markers.h"
 
@@ -55,11 +56,10 @@ int doubt_raise(struct context *ctx, enum doubt_cause cause, const char *detail)
 	AUTO_BUF struct buf line = BUF_INIT;
 	int r;
 
-	if (doubt_is_suspicion(cause)) {
-		doubt_load_kind(ctx, kind); /* another process may have found something worse */
-		if (ctx->doubt.causes[kind])
-			return 0;
-	}
+	if (doubt_is_suspicion(cause)) /* another process may have found something worse */
+		doubt_load_kind(ctx, kind);
+	if (!doubt_replaces(cause, ctx->doubt.causes[kind]))
+		return 0;
 	if (detail)
 		buf_addf(&line, "%s\n", detail);
 	r = store_cause(ctx, cause, line.data);
@@ -108,6 +108,23 @@ int doubt_settle(struct context *ctx, enum doubt_kind kind)
 	if (!r)
 		doubt_load(ctx);
 	return r;
+}
+
+void doubt_print_promotion_alert(const struct context *ctx, struct buf *alert)
+{
+	AUTO_BUF struct buf marker = BUF_INIT;
+	const char *tables = NULL;
+
+	if (!doubt_marker_read(ctx->config->datadir, UNPROVEN_MARKER_FILE, &marker))
+		tables = strstr(marker.data, WRITTEN_TABLES_DETAIL ": ");
+	if (!tables) {
+		buf_adds(
+			alert,
+			"this node was promoted after an unclean stop that may have lost changes, because no node had proven data: check its tables");
+		return;
+	}
+	tables += strlen(WRITTEN_TABLES_DETAIL ": ");
+	buf_addf(alert, WRITTEN_TABLES_ALERT "%.*s", (int)strcspn(tables, "\n"), tables);
 }
 
 /* The record of a data error ------------------------------------------------------------------- */

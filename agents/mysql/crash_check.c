@@ -15,6 +15,7 @@
 #include "mysql/state/server_run.h"
 
 #define DEFAULT_TEMP_TABLESPACE "ibtmp1"
+#define FLUSH_TIMEOUT_S 5
 #define PROC_STAT_FIELDS_BEFORE_START_TIME 20 /* from the end of the command's name */
 
 static int crash_check_fail(const struct context *ctx, int error)
@@ -193,8 +194,7 @@ static int evaluate_unclean_stop(struct context *ctx, int dir, const struct serv
 		r = find_unprotected_file(dir, NONTRANSACTIONAL_DATA, ended->started_at_ms, table);
 	if (r || !*table)
 		return crash_check_fail(ctx, r);
-	return raise_doubt(ctx, CAUSE_NONTRANSACTIONAL_WRITE,
-			   "a non-transactional table was written", table);
+	return raise_doubt(ctx, CAUSE_NONTRANSACTIONAL_WRITE, WRITTEN_TABLES_DETAIL, table);
 }
 
 /*
@@ -297,4 +297,24 @@ int crash_check_running_server(struct context *ctx)
 	if (raise_doubt(ctx, CAUSE_CORRUPTION, "a table is corrupt", ctx->status.last_repl_error))
 		*ctx->fault = FAULT_INIT;
 	return 0;
+}
+
+/* Closing a table modifies its files too, and so comes first. */
+void crash_check_forget_writes(struct context *ctx)
+{
+	AUTO_CLOSE int dir = -1, lock = -1;
+	struct server_run current, recorded;
+
+	if (context_execute(ctx, "SET lock_wait_timeout=%d", FLUSH_TIMEOUT_S) ||
+	    context_execute(ctx, "FLUSH LOCAL TABLES"))
+		context_log_and_clear_fault(ctx, LOG_INFO);
+	else if (!untrusted_dir_open(ctx->config->datadir, &dir) && !syncfs(dir) &&
+		 !statedir_lock(ctx->call->instance, &ctx->deadline, &lock) &&
+		 !describe_current_run(ctx, &current) && !server_run_load(&recorded, dir) &&
+		 is_same_run(&recorded, &current)) {
+		recorded.started_at_ms = clock_ms(CLOCK_REALTIME) + 1;
+		save_run_or_warn(ctx, dir, &recorded);
+	}
+	if (context_execute(ctx, "SET lock_wait_timeout=DEFAULT"))
+		context_log_and_clear_fault(ctx, LOG_INFO);
 }

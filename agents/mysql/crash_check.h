@@ -28,3 +28,9 @@ int crash_check_before_start(struct context *ctx);
  * updates ctx->doubt. Needs a current ctx->status. Usually it only reads files.
  */
 int crash_check_running_server(struct context *ctx);
+
+/*
+ * Call it when the non-transactional tables are proved, and replication is stopped. Crash recovery and CHECK TABLE
+ * modify their files, which would count as a write after the next crash. A failure only costs another comparison.
+ */
+void crash_check_forget_writes(struct context *ctx);

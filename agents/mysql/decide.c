@@ -408,9 +408,6 @@ static struct next_action decide_at_start(const struct instance_facts *f)
 			return ACTION(MARK_UNPROMOTABLE, "the replica is not in sync yet");
 		return ACTION(MARK_PROMOTABLE, "the replica is in sync");
 	case FOLLOW_DIVERGED:
-		if (has_unexplained_data_error(f) && !f->rebuild_is_safe)
-			return ACTION(PREPARE_FOR_ELECTION,
-				      "the primary may be the damaged server");
 		if (decide_may_discard_data(f))
 			return ACTION(REQUEST_COPY, "the replica cannot be repaired");
 		return ACTION(PREPARE_FOR_ELECTION, "the primary may have lost data");
@@ -523,7 +520,7 @@ static struct next_action decide_after_data_error(const struct instance_facts *f
 		return NO_ACTION;
 	if (repairs_itself && f->applier_remedy == APPLIER_RETRY && may_request_repair(f))
 		return ACTION(REQUEST_REPAIR, "the applier has stopped with a data error");
-	if (repairs_itself && f->applier_remedy != APPLIER_REPORT && f->rebuild_is_safe)
+	if (repairs_itself)
 		return ACTION(REQUEST_COPY, "the applier stops at the same transaction again");
 	return ACTION(STOP_RECEIVER, "the applier cannot apply what it receives");
 }

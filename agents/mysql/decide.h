@@ -124,7 +124,6 @@ struct __attribute__((packed)) instance_facts {
 	bool applier_error_is_permanent; /* another attempt would repeat it */
 	bool replica_data_error; /* that has stopped it, and no errant or tainted data explains it */
 	enum applier_remedy applier_remedy; /* for that */
-	bool rebuild_is_safe; /* after that error, a full copy cannot destroy the last good data */
 	bool has_apply_delay;
 	bool may_reorder_commits;
 	bool has_backlog;	   /* received transactions are not applied yet */

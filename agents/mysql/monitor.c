@@ -175,16 +175,6 @@ static enum storage_state observe_storage(const struct observation *o)
 	return watcher_client_query_storage(o->ctx.call);
 }
 
-static void observe_rebuild_safety(struct observation *o)
-{
-	struct context *ctx = &o->ctx;
-
-	if (!replica_has_data_error(&ctx->status, eligibility_data_consistency(ctx)))
-		return;
-	o->rebuild_obstacle = applier_fault_rebuild_obstacle(ctx);
-	o->rebuild_is_safe = !o->rebuild_obstacle;
-}
-
 /*
  * Finds out whether a server that does not answer has a reason. A primary's silence is not added up:
  * under overload it may miss every short wait, and still answer a monitor.
@@ -254,8 +244,6 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->data_consistency = eligibility_data_consistency(ctx);
 	o->may_vote = eligibility_may_vote(ctx);
 	data_loss_alert_load(call->instance, o->data_loss_alert, sizeof(o->data_loss_alert));
-	if (!context_is_in_sync_set(ctx))
-		observe_rebuild_safety(o);
 	o->test_table_failed = test_table_is_unreadable(o);
 	return 0;
 }
@@ -332,8 +320,6 @@ static int do_follow_primary(struct observation *o)
 {
 	o->follow_result = follow_primary(&o->ctx, context_remote_primary(&o->ctx));
 	note_replication_problem(o);
-	if (o->follow_result == FOLLOW_DIVERGED)
-		observe_rebuild_safety(o);
 	return 0;
 }
 
@@ -512,6 +498,8 @@ static int do_request_copy(struct observation *o, const char *reason)
 	if (r)
 		return r;
 	run_record_update(ctx->call, unpromotable, true);
+	/* An earlier command, whose copy was cancelled, does not confirm this one. */
+	run_record_update(ctx->call, copy_confirmed, run_record_get(ctx->call, reinit_requested));
 	run_record_store(ctx->call, resync_reason, why);
 	run_record_update(ctx->call, reinit_requested, false);
 	if (o->trigger != TRIGGER_START) /* a start has not launched the watcher yet */

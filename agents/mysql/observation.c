@@ -4,6 +4,7 @@
 
 #include <errno.h>
 
+#include "mysql/copy/rebuild.h"
 #include "mysql/roles/dual.h"
 #include "mysql/state/dual_state.h"
 #include "ocf/degraded_code.h"
@@ -142,7 +143,6 @@ static void add_replication(struct instance_facts *f, const struct observation *
 	f->applier_error_is_permanent = status_has_data_error(status);
 	f->replica_data_error = replica_has_data_error(status, o->data_consistency);
 	f->applier_remedy = applier_fault_next_remedy(ctx);
-	f->rebuild_is_safe = o->rebuild_is_safe;
 	f->has_apply_delay = status->has_apply_delay;
 	f->may_reorder_commits = status_may_reorder_commits(status);
 	f->has_backlog = !gtid_contains(&status->executed_gtids, &status->received_gtids);
@@ -276,13 +276,6 @@ static int compose_message(const struct observation *o, enum instance_diagnosis 
 	case DIAGNOSIS_NOT_IN_NODE_LIST:
 		return REPORT("node %s is not in node_list", ctx->local_node);
 	case DIAGNOSIS_APPLIER_FAILED:
-		if (applier_fault_next_remedy(ctx) == APPLIER_REPORT)
-			return REPORT(
-				"the applier has stopped again, so full copies do not help; remove the cause, then run quorate-mysql reinit: %s",
-				error);
-		if (o->rebuild_obstacle)
-			return REPORT("the applier has stopped: %s: %s", o->rebuild_obstacle,
-				      error);
 		return REPORT("the applier has stopped: %s", error);
 	case DIAGNOSIS_PRIMARY_REPLACED:
 		return REPORT("primary %s has continued without this node", ctx->repl.primary);
@@ -301,6 +294,12 @@ static int compose_message(const struct observation *o, enum instance_diagnosis 
 		return REPORT("replication has stopped: %s",
 			      run_record_get(ctx->call, resync_reason));
 	case DIAGNOSIS_COPY_FAILED:
+		if (rebuild_is_refusal(status->copy_error) && status_has_data_error(status))
+			return REPORT("%s: applier error %lld (%.50s)", status->copy_error,
+				      status->sql_errno, status_applier_error_summary(status));
+		if (rebuild_is_refusal(status->copy_error))
+			return REPORT("%s: %s", status->copy_error,
+				      run_record_get(ctx->call, resync_reason) ?: "");
 		if (status_has_data_error(status)) /* it can also be repaired by hand */
 			return REPORT("applier error %lld (%.50s); the full copy failed: %s",
 				      status->sql_errno, status_applier_error_summary(status),

@@ -33,8 +33,6 @@ struct observation {
 	enum data_consistency data_consistency;
 	bool may_vote;
 	char data_loss_alert[FAULT_REASON_MAX]; /* see data_loss_alert_save(); empty if none */
-	const char *rebuild_obstacle;		/* see applier_fault_rebuild_obstacle() */
-	bool rebuild_is_safe;			/* that was asked, and has found none */
 	bool primary_reports_not_writable; /* according to the watchers, the recorded primary accepts no writes */
 	bool primary_reports_writable; /* according to them it does, whether or not this node can connect to it */
 	bool connection_is_silent; /* as in the watcher's status, which an action replaces with the server's */

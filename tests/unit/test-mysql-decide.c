@@ -736,16 +736,8 @@ static void test_data_error_escalates_only_while_a_primary_has_the_data(void **s
 	broken.in_sync_set = false;
 	broken.copies_automatically = broken.primary_reports_writable = true;
 	assert_int_equal(action_after_data_error(broken), ACTION_REQUEST_REPAIR);
-	f = broken;
-	f.applier_remedy = APPLIER_REBUILD;
-	assert_int_equal(action_after_data_error(f), ACTION_STOP_RECEIVER);
-	broken.rebuild_is_safe = true;
-	assert_int_equal(action_after_data_error(broken), ACTION_REQUEST_REPAIR);
 	broken.applier_remedy = APPLIER_REBUILD;
 	assert_int_equal(action_after_data_error(broken), ACTION_REQUEST_COPY);
-	f = broken;
-	f.applier_remedy = APPLIER_REPORT;
-	assert_int_equal(action_after_data_error(f), ACTION_STOP_RECEIVER);
 	f = broken;
 	f.primary_reports_writable = false;
 	assert_int_equal(action_after_data_error(f), ACTION_STOP_RECEIVER);

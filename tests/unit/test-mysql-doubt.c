@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -105,6 +106,37 @@ static void test_suspicion_hides_nothing_worse(void **state)
 	assert_int_equal(doubt_comparison(&new_context(*state)->doubt), COMPARE_NOTHING);
 }
 
+static void test_doubt_about_the_primary_lasts_until_this_node_is_damaged(void **state)
+{
+	struct context *ctx = new_context(*state);
+
+	assert_int_equal(doubt_raise(ctx, CAUSE_NONTRANSACTIONAL_WRITE, NULL), 0);
+	assert_false(doubt_includes_primary(&ctx->doubt));
+	assert_int_equal(doubt_raise(ctx, CAUSE_NONTRANSACTIONAL_PRIMARY, NULL), 0);
+	assert_int_equal(doubt_raise(ctx, CAUSE_NONTRANSACTIONAL_WRITE, NULL), 0);
+	assert_int_equal(doubt_raise(ctx, CAUSE_SKIP, NULL), 0);
+	assert_true(doubt_includes_primary(&new_context(*state)->doubt));
+	assert_int_equal(doubt_raise(ctx, CAUSE_CORRUPTION, NULL), 0);
+	assert_int_equal(doubt_raise(ctx, CAUSE_NONTRANSACTIONAL_PRIMARY, NULL), 0);
+	assert_false(doubt_includes_primary(&new_context(*state)->doubt));
+}
+
+static void test_ending_an_alert_keeps_the_others(void **state)
+{
+	struct scratch *scratch = *state;
+	char message[512];
+
+	assert_int_equal(setenv("QUORATE_STATEDIR", scratch->directory, 1), 0);
+	assert_int_equal(data_loss_alert_save("db", "commits were lost"), 0);
+	assert_int_equal(data_loss_alert_withdraw("db", WRITTEN_TABLES_ALERT), 0);
+	assert_int_equal(data_loss_alert_save("db", WRITTEN_TABLES_ALERT "app/t"), 0);
+	assert_int_equal(data_loss_alert_withdraw("db", WRITTEN_TABLES_ALERT), 1);
+	data_loss_alert_load("db", message, sizeof(message));
+	assert_non_null(strstr(message, "commits were lost"));
+	assert_int_equal(data_loss_alert_withdraw("db", "commits"), 1);
+	assert_int_equal(scratch_count(scratch, ".alert"), 0);
+}
+
 /* Release 0.4.0 parses the same record. */
 static void test_notes_last_until_another_cause(void **state)
 {
@@ -127,6 +159,8 @@ int main(void)
 		TEST(test_every_cause_is_stored_as_earlier_releases_expect),
 		TEST(test_markers_of_other_releases_keep_their_meaning),
 		TEST(test_suspicion_hides_nothing_worse),
+		TEST(test_doubt_about_the_primary_lasts_until_this_node_is_damaged),
+		TEST(test_ending_an_alert_keeps_the_others),
 		TEST(test_notes_last_until_another_cause),
 	};
 

@@ -310,7 +310,7 @@ static void test_unproven_promotion_is_remembered_in_later_epochs(void **state)
 	assert_int_equal(
 		repl_state_parse_full(
 			&repl,
-			"epoch=5 writer=a sync=a acks=a revision=1 forced=0 floor= events=- unproven=5"),
+			"epoch=5 writer=a sync=a acks=a revision=1 forced=0 floor= events=- unproven=3 nontransactional=5"),
 		0);
 	next = repl_state_next_epoch(&repl, "a", &voters);
 	next.conflict = CONFLICT_HELD;
@@ -319,9 +319,11 @@ static void test_unproven_promotion_is_remembered_in_later_epochs(void **state)
 	assert_int_equal(repl.conflict, CONFLICT_HELD);
 	/* Epoch 0 is that of a new node. */
 	for (long long epoch = 0; epoch <= repl.epoch; epoch++)
-		assert_int_equal(repl_state_missed_unproven_promotion(
-					 &repl, &(struct repl_state){.epoch = epoch}),
-				 epoch >= 1 && epoch <= 4);
+		assert_int_equal(repl_state_missed_promotion(&repl,
+							     &(struct repl_state){.epoch = epoch}),
+				 !epoch || epoch >= 5 ? CAUSE_NONE :
+				 epoch < 3	      ? CAUSE_UNPROVEN_PRIMARY :
+							CAUSE_NONTRANSACTIONAL_PRIMARY);
 }
 
 int main(void)

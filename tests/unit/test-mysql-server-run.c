@@ -132,7 +132,12 @@ static void test_only_written_user_tables_count(void **state)
 	assert_int_equal(symlinkat(".hidden", dir, "linked"), 0);
 	assert_int_equal(
 		find_unprotected_file(dir, NONTRANSACTIONAL_DATA, STARTED_AT_S * 1000LL, name), 0);
-	assert_string_equal(name, "linked/t.MYD");
+	assert_string_equal(name, "linked/t");
+	create_file(dir, ".hidden/t.MYI", STARTED_AT_S + 1);
+	create_file(dir, ".hidden/u.MAD", STARTED_AT_S + 1);
+	assert_int_equal(
+		find_unprotected_file(dir, NONTRANSACTIONAL_DATA, STARTED_AT_S * 1000LL, name), 0);
+	assert_true(!strcmp(name, "linked/t, linked/u") || !strcmp(name, "linked/u, linked/t"));
 }
 
 static void test_only_new_and_empty_definitions_count(void **state)

@@ -74,7 +74,12 @@ int copy_check_installable(struct copy_process *process);
 /* Parses a progress line. Returns 0, or -EINVAL for any other line. */
 int copy_process_parse_status(const char *line, struct copy_status *ret_status);
 
-/* The joiner sends "backup RESOURCE NODE" to the donor. The parser returns 0 or -EINVAL. */
+/*
+ * The joiner sends "backup RESOURCE NODE" to the donor. A NUL byte and BACKUP_REQUEST_AUTOMATIC may follow, which
+ * releases up to 0.4.0 ignore. The parser reads up to that byte, and returns 0 or -EINVAL.
+ */
+#define BACKUP_REQUEST_AUTOMATIC "automatic"
+
 struct backup_request {
 	char resource[200], joiner_node[NODE_NAME_MAX];
 };

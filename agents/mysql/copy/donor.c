@@ -14,6 +14,7 @@
 #include "base/num.h"
 #include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
+#include "mysql/copy/rebuild.h"
 #include "mysql/copy/table_files.h"
 #include "mysql/copy/tls.h"
 
@@ -212,6 +213,7 @@ static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
 	char message[TLS_PSK_MESSAGE_MAX + 1];
 	enum copy_message_type kind;
 	size_t length;
+	bool automatic;
 	int r = tls_psk_receive(tls, &kind, message, &length, p->ctx.fault);
 
 	if (r)
@@ -226,7 +228,10 @@ static int donor_read_request(struct copy_process *p, struct tls_psk_conn *tls,
 		return context_fail(&p->ctx, -ENOENT,
 				    "the donor does not serve resource %.80s on this resync_port",
 				    request->resource);
-	return copy_connect_read_status(p);
+	automatic = strlen(message) < length &&
+		    !strcmp(strchr(message, '\0') + 1, BACKUP_REQUEST_AUTOMATIC);
+	r = copy_connect_read_status(p);
+	return r || !automatic ? r : rebuild_require_harmless_backup(&p->ctx);
 }
 
 static void donor_serve(struct copy_process *p, struct tls_psk_conn *tls)
@@ -243,7 +248,7 @@ static void donor_serve(struct copy_process *p, struct tls_psk_conn *tls)
 	if (r && r != -ECONNRESET)
 		(void)tls_psk_send(tls, COPY_MESSAGE_FAILED, fault->reason, strlen(fault->reason),
 				   NULL);
-	if (r)
+	if (r && !rebuild_is_refusal(fault->reason))
 		log_line(&p->ocf_call.log, LOG_WARNING, "sending a full copy failed: %s",
 			 fault->reason);
 	*fault = FAULT_INIT;

@@ -16,6 +16,7 @@
 #include "base/file.h"
 #include "base/num.h"
 #include "mysql/copy/copy_process.h"
+#include "mysql/copy/rebuild.h"
 #include "mysql/copy/staging.h"
 #include "mysql/copy/table_files.h"
 #include "mysql/copy/tls.h"
@@ -200,6 +201,8 @@ static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct su
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
 	case COPY_MESSAGE_FAILED:
+		if (rebuild_is_refusal(message))
+			return context_fail(j->ctx, -EPERM, "%s", message);
 		return context_fail(j->ctx, -EREMOTEIO, "%s: %s", j->donor->name, message);
 	case COPY_MESSAGE_KEEPALIVE:
 		copy_process_report_progress(j->process, false, "receive");
@@ -258,19 +261,21 @@ static int joiner_receive_stream(struct joiner *j)
 	AUTO_TLS_PSK_CONN struct tls_psk_conn *tls = NULL;
 	AUTO_SUBPROCESS struct subprocess unpack = SUBPROCESS_INIT;
 	struct fault *fault = j->ctx->fault;
-	char request[300];
+	AUTO_BUF struct buf request = BUF_INIT;
 	const struct tls_psk_options options = {.secret = j->ctx->repl_password,
 						.timeout_ms = COPY_IDLE_TIMEOUT_MS};
 	int r;
 
-	(void)snprintf(request, sizeof(request), "backup %.*s %s",
-		       resource_name_length(j->process->ocf_call.instance),
-		       j->process->ocf_call.instance, j->ctx->local_node);
-	r = tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
+	buf_addf(&request, "backup %.*s %s", resource_name_length(j->process->ocf_call.instance),
+		 j->process->ocf_call.instance, j->ctx->local_node);
+	if (rebuild_is_automatic(j->ctx))
+		buf_addf(&request, "%c" BACKUP_REQUEST_AUTOMATIC, 0);
+	r = buf_error(&request) ? fault_no_memory(fault) :
+				  tls_psk_open(TAKE_FD(j->donor_fd), &options, fault, &tls);
 	if (!r)
 		r = subprocess_start(&unpack, argv, SUBPROCESS_PIPE_STDIN, NULL, fault);
 	if (!r)
-		r = tls_psk_send(tls, COPY_MESSAGE_REQUEST, request, strlen(request), fault);
+		r = tls_psk_send(tls, COPY_MESSAGE_REQUEST, request.data, request.length, fault);
 	while (!r)
 		r = receive_message(j, tls, &unpack);
 	tls_psk_close(&tls);
@@ -459,18 +464,6 @@ static int joiner_clone_from_donor(struct joiner *j)
 	return r;
 }
 
-/*
- * CLONE does not say what it has left out, and the replication account cannot list the donor's tables. The
- * local ones are the best evidence before the copy replaces them; standby.c checks again afterwards. They
- * are outdated if this node has not replicated a conversion, so the administrator can overrule them.
- */
-static int joiner_check_clone_is_useful(struct context *ctx)
-{
-	if (ctx->config->resync != RESYNC_CLONE_PLUGIN || run_record_get(ctx->call, copy_confirmed))
-		return 0;
-	return table_files_check_copyable(ctx->config, ctx->config->datadir, ctx->fault);
-}
-
 int joiner_receive_copy(struct copy_process *process)
 {
 	AUTO_JOINER struct joiner j = JOINER_INIT(process);
@@ -479,7 +472,7 @@ int joiner_receive_copy(struct copy_process *process)
 	if (!r && staging_has_complete_copy(process->ctx.config))
 		return 0;
 	if (!r)
-		r = joiner_check_clone_is_useful(&process->ctx);
+		r = rebuild_require_proof(&process->ctx, &j.primary_status);
 	if (!r)
 		r = connect_to_best_donor(&j);
 	if (!r)

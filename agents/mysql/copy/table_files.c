@@ -131,6 +131,40 @@ int table_files_check_copyable(const struct mysql_config *config, const char *da
 		table);
 }
 
+struct size_search {
+	long long total, largest;
+	char *table;
+};
+
+/* A table may be a symbolic link. */
+static int add_file_size(const struct database_file *file, const struct stat *link, void *data)
+{
+	struct size_search *search = data;
+	struct stat st;
+
+	if (fstatat(file->database_fd, file->name, &st, 0) < 0)
+		return 0;
+	search->total += st.st_size;
+	if (st.st_size > search->largest) {
+		search->largest = st.st_size;
+		(void)store_table_name(file, &st, search->table);
+	}
+	return 0;
+}
+
+int table_files_measure_nontransactional(const char *datadir, long long *bytes, char *largest)
+{
+	struct size_search search = {.table = largest};
+	int r;
+
+	*largest = '\0';
+	r = for_each_table_file(
+		datadir, (struct table_file_search){"!(mysql|sys)/*.@(MYD|MYI|MAD|MAI|CSV|ARZ)",
+						    add_file_size, &search});
+	*bytes += search.total;
+	return r;
+}
+
 /*
  * An applier commits a change of an Aria table before its GTID, and the backup's lock stops it in between.
  * The copy then holds a change that is replicated to it again.

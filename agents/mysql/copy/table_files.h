@@ -29,6 +29,12 @@ int table_files_check_copyable(const struct mysql_config *config, const char *da
 			       struct fault *fault);
 
 /*
+ * Adds the size of the MyISAM, Aria, CSV and ARCHIVE tables outside the system schemas to *bytes. `largest`, of
+ * DATABASE_FILE_PATH_SIZE, receives the table with the largest file, if there is one. Returns 0 or -errno.
+ */
+int table_files_measure_nontransactional(const char *datadir, long long *bytes, char *largest);
+
+/*
  * Checks that mariadb-backup can copy `datadir` while the server's applier runs. Returns like
  * table_files_check_copyable().
  */

@@ -211,10 +211,13 @@ int errant_save_relay_logs(struct context *ctx);
 /* Returns whether a comparison with the primary can settle every doubt about the tables. No SQL. */
 bool verification_is_possible(const struct context *ctx, const struct server_status *primary);
 
+/* Returns whether the next comparison must wait, because the last ones could not finish. No I/O. */
+bool verification_is_paused(const struct context *ctx);
+
 /*
  * Compares the doubted tables with the primary's, and removes the markers if they are equal. Expects the
- * primary as the source, and leaves replication stopped, possibly without a source. Returns 0, -EAGAIN if the
- * primary is not available, or DIVERGED_TABLES if the tables differ or cannot be compared.
+ * primary as the source, and leaves replication stopped, possibly without a source. Returns 0, DIVERGED_TABLES if
+ * they differ or the server cannot catch up, or -EAGAIN if the comparison could not finish.
  */
 int verification_run(struct context *ctx, const struct server_status *primary);
 

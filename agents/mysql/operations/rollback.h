@@ -124,5 +124,11 @@ int row_comparison_verify(struct context *ctx, const struct server_status *prima
 			  struct touched_rows *touched);
 #define ROWS_DIFFER (-EBADE)
 
+/*
+ * Tells the primary that its non-transactional tables equal this node's, which are not a copy of them. That ends
+ * its alert. If the message is lost, the alert stays for the administrator.
+ */
+void row_comparison_report_equal(struct context *ctx);
+
 /* Answers the requests of replicas until no more arrive. Needs a connection of its own. */
 int row_comparison_answer(struct context *ctx);

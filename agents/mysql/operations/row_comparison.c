@@ -31,6 +31,7 @@
 #define MESSAGE_RECEIPT "receipt" /* the request is being worked on, and its answer follows */
 #define MESSAGE_MIN_POSITION "min_position" /* the replica cannot return to an earlier one */
 #define MESSAGE_EXACT "exact" /* the snapshot must be taken while the table is locked */
+#define MESSAGE_EQUAL "equal" /* it asks for no checksum; see row_comparison_report_equal() */
 #define MESSAGE_POSITION "position"
 #define MESSAGE_CHECKSUM "checksum"
 #define MESSAGE_ERROR "error"
@@ -185,6 +186,16 @@ int row_comparison_request(struct context *ctx, const struct gtid_set *common,
 	for (size_t i = 0; !r && i < touched->selection_count; i++)
 		r = request_selection(ctx, common, &touched->selections[i]);
 	return r;
+}
+
+void row_comparison_report_equal(struct context *ctx)
+{
+	struct row_selection report = {.rows = RECORD_INIT};
+
+	if (record_set(&report.rows, MESSAGE_EQUAL, "yes") || request_checksum(ctx, "", &report))
+		context_log_and_clear_fault(ctx, LOG_WARNING);
+	record_release(&report.rows);
+	gtid_release(&report.position);
 }
 
 /* The replica's comparison --------------------------------------------------------------------- */
@@ -469,17 +480,30 @@ static int checksum_of_catalog(struct context *ctx, struct rows *position,
 	return context_fail(ctx, -EBUSY, "definitions or accounts are being changed");
 }
 
+static int end_alert(struct context *ctx, const struct record *request)
+{
+	const int r = data_loss_alert_withdraw(ctx->call->instance, WRITTEN_TABLES_ALERT);
+
+	if (r > 0)
+		context_log(ctx, LOG_NOTICE,
+			    "the alert has ended: the non-transactional tables are equal on %s",
+			    record_get(request, MESSAGE_SENDER));
+	return r < 0 ? fault_set_errno(ctx->fault, r, "cannot remove the alert") : 0;
+}
+
 static int compute_answer(struct context *ctx, struct rows *snapshot, const struct record *request,
 			  struct record *answer)
 {
 	AUTO_ROWS struct rows own_position = ROWS_INIT;
 	struct rows *position = &own_position;
-	char checksum[ROW_CHECKSUM_TEXT_MAX];
+	char checksum[ROW_CHECKSUM_TEXT_MAX] = "none";
 	int r;
 
 	if (!record_has_file_format(request, MESSAGE_FORMAT_VERSION))
 		return context_fail(ctx, -EPROTO, "the request is from a later release");
-	if (record_get(request, SELECTION_CATALOG))
+	if (record_get(request, MESSAGE_EQUAL))
+		r = end_alert(ctx, request) ?: query_position(ctx, position);
+	else if (record_get(request, SELECTION_CATALOG))
 		r = checksum_of_catalog(ctx, position, checksum);
 	else if (record_get(request, SELECTION_LOCK))
 		r = checksum_under_lock(ctx, request, position, checksum);

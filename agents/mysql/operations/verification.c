@@ -16,10 +16,15 @@
 #include <string.h>
 
 #include "mysql/copy/staging.h"
+#include "mysql/crash_check.h"
 #include "mysql/operations/operations.h"
 
 /* A schema change on the primary can spoil an attempt. */
 #define VERIFICATION_ATTEMPTS_MAX 3
+#define CATALOG_DIFFERS (-EBADR)
+
+/* Each comparison loads the primary, so one that keeps failing is not repeated at every monitor. */
+#define VERIFICATION_PAUSE_MS 300000
 
 /*
  * The tables whose rows replicate and last. Those left out of the database mysql differ between servers, or
@@ -44,6 +49,15 @@ bool verification_is_possible(const struct context *ctx, const struct server_sta
 	return doubt_comparison(&ctx->doubt) && context_mode(ctx)->has_linear_history &&
 	       !status->has_repl_filter && !status_applied_but_not_binlogged(status) &&
 	       !status_has_errant(status, primary);
+}
+
+bool verification_is_paused(const struct context *ctx)
+{
+	const long long paused_ms =
+		run_timer_elapsed_ms(run_record_get(ctx->call, comparison_pause));
+
+	return paused_ms >= 0 && paused_ms < VERIFICATION_PAUSE_MS &&
+	       run_record_get(ctx->call, comparison_error);
 }
 
 static bool compares_everything(const struct context *ctx)
@@ -122,7 +136,7 @@ static int compare_catalog(struct context *ctx, const struct server_status *prim
 			      fault_no_memory(ctx->fault) :
 			      compare_with_primary(ctx, primary, &selected);
 
-	return r == ROWS_DIFFER ? -EREMOTEIO : r;
+	return r == ROWS_DIFFER ? CATALOG_DIFFERS : r;
 }
 
 /*
@@ -182,11 +196,38 @@ static int accept_data(struct context *ctx)
 		return context_fail(ctx, -EIO, "the server was changed during the comparison");
 	if (!r && tainted)
 		r = discard_log_with_gap(ctx);
-	if (!r && tainted)
+	if (!r)
 		r = staging_keep_data(ctx->config, NULL, ctx->fault);
-	if (!r && unproven)
+	if (!r && unproven) {
+		crash_check_forget_writes(ctx);
 		r = doubt_settle(ctx, DOUBT_UNPROVEN);
+	}
 	return r ? r : context_read_server_status(ctx);
+}
+
+/* A data error is a difference too, and a purged log leaves no way to reach the primary's position. */
+static bool is_proof_of_difference(const struct context *ctx, int result)
+{
+	return result == ROWS_DIFFER || result == CATALOG_DIFFERS ||
+	       (result == -EIO && (status_has_data_error(&ctx->status) ||
+				   ctx->status.io_errno == IO_ERRNO_SOURCE_FATAL));
+}
+
+/* The first failure may be an accident, such as the administrator's START REPLICA, and needs no pause. */
+static int repeat_later(struct context *ctx, int result)
+{
+	const struct fault cause = *ctx->fault;
+	const bool primary_works = context_remote_primary_writable(ctx);
+
+	*ctx->fault = cause;
+	fault_prepend(ctx->fault,
+		      "the comparison of the tables could not finish, and will be repeated: ");
+	if (result != -EAGAIN && primary_works) {
+		run_timer_restart_or_clear(ctx->call, comparison_pause,
+					   run_record_get(ctx->call, comparison_error));
+		run_record_store(ctx->call, comparison_error, ctx->fault->reason);
+	}
+	return -EAGAIN;
 }
 
 int verification_run(struct context *ctx, const struct server_status *primary)
@@ -202,25 +243,24 @@ int verification_run(struct context *ctx, const struct server_status *primary)
 		r = row_selection_prepare_session(ctx);
 	if (!r)
 		r = compare_doubted_data(ctx, primary);
-	for (int attempt = 1; r == -EREMOTEIO && attempt < VERIFICATION_ATTEMPTS_MAX; attempt++) {
+	for (int attempt = 1;
+	     (r == -EREMOTEIO || r == CATALOG_DIFFERS) && attempt < VERIFICATION_ATTEMPTS_MAX;
+	     attempt++) {
 		r = prepare_next_attempt(ctx, primary);
 		if (!r)
 			r = compare_doubted_data(ctx, primary);
 	}
+	if (!r && doubt_includes_primary(&ctx->doubt) && ctx->repl.nontransactional_epoch)
+		row_comparison_report_equal(ctx);
 	if (!r)
 		r = accept_data(ctx);
+	if (r && !is_proof_of_difference(ctx, r))
+		return repeat_later(ctx, r);
+	run_record_update(ctx->call, comparison_error, NULL);
 	if (!r) {
 		context_log(ctx, LOG_NOTICE, "the doubted tables are equal to the primary's");
 		return 0;
 	}
 	fault_prepend(ctx->fault, "%s: ", doubt);
-	if (r != ROWS_DIFFER) {
-		const struct fault cause = *ctx->fault;
-		const bool primary_works = context_remote_primary_writable(ctx);
-
-		*ctx->fault = cause;
-		if (r == -EAGAIN || !primary_works || deadline_passed(&ctx->deadline))
-			return -EAGAIN;
-	}
 	return DIVERGED_TABLES;
 }

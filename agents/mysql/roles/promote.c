@@ -593,20 +593,23 @@ static int promote_catch_up(struct context *ctx, const struct election_vote *ahe
 /* The new primary's data is authoritative from now on, so only an alert can preserve the doubt. */
 static int promote_accept_unproven_data(struct context *ctx)
 {
-	context_alert_data_loss(
-		ctx,
-		"this node was promoted after an unclean stop that may have lost changes, because no node had proven data: check its tables");
+	AUTO_BUF struct buf alert = BUF_INIT;
+
+	doubt_print_promotion_alert(ctx, &alert);
+	context_alert_data_loss(ctx, alert.data);
 	return doubt_settle(ctx, DOUBT_UNPROVEN);
 }
 
-/*
- * Returns whether another node at the same position may have other tables. A mere suspicion does not count: it
- * concerns non-transactional tables, of which that node has the better copy.
- */
-static bool tables_may_differ_from_position(const struct context *ctx)
+/* Records that another node at the same position may have other tables, and must compare them. */
+static void record_doubt(const struct context *ctx, struct repl_state *next)
 {
-	return doubt_includes_innodb(&ctx->doubt) ||
-	       repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl);
+	const enum doubt_cause missed =
+		repl_state_missed_promotion(&ctx->repl, &ctx->datadir_state.repl);
+
+	if (doubt_includes_innodb(&ctx->doubt) || missed == CAUSE_UNPROVEN_PRIMARY)
+		next->unproven_epoch = next->epoch;
+	else if (doubt_suggests_damage(&ctx->doubt) || missed)
+		next->nontransactional_epoch = next->epoch;
 }
 
 /*
@@ -641,8 +644,7 @@ static int promote_start_epoch(struct context *ctx, const struct votes *votes)
 		(void)node_names_add(&ctx->no_newer_repl_state_nodes, votes->list[i].node);
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->no_newer_repl_state_nodes);
 	keep_unclean_replicas(ctx, &next);
-	if (tables_may_differ_from_position(ctx))
-		next.unproven_epoch = next.epoch;
+	record_doubt(ctx, &next);
 	repl_state_set_promotion_min(&next, &ctx->status.executed_gtids);
 	staging_invalidate(ctx->config);
 	ctx->datadir_state.may_lack_commits = false;

@@ -144,7 +144,6 @@ int recovery_start_server(struct context *ctx)
 		.report_host = ctx->local_node,
 		.dual_primary_id = config_dual_primary_id(ctx->call, &ctx->nodes, ctx->local_node),
 		.uses_replication = context_uses_replication(ctx)};
-
 	int r = recovery_check_space(ctx);
 
 	if (!r)

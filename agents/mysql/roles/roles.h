@@ -336,12 +336,6 @@ int watermark_set_required_gtids(struct context *ctx, const struct server_status
 
 enum applier_remedy applier_fault_next_remedy(const struct context *ctx);
 
-/*
- * Returns why a full copy after the data error could destroy the last good data, or NULL. Queries the other
- * replicas, and keeps the fault.
- */
-const char *applier_fault_rebuild_obstacle(struct context *ctx);
-
 /* Call it when a repair is requested. It does nothing unless a data error is the cause. */
 void applier_fault_record_retry(struct context *ctx);
 

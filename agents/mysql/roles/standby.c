@@ -271,6 +271,9 @@ static int refuse_if_tables_may_differ(struct context *ctx, const struct server_
 	if (r || (!tainted && !doubt_suggests_damage(&ctx->doubt)))
 		return r;
 	if (verification_is_possible(ctx, theirs) && !may_have_hidden_errant(ctx, theirs)) {
+		if (verification_is_paused(ctx))
+			return context_fail(ctx, -EAGAIN, "%s",
+					    run_record_get(ctx->call, comparison_error));
 		r = defer_to_repair(ctx);
 		return r ? context_fail(ctx, r, "the tables must be compared with the primary's") :
 			   0;
@@ -360,14 +363,24 @@ static int follow_await_semisync_admission(struct context *ctx, const struct ser
 	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 }
 
+/* Two primaries compare nothing, and a mere suspicion about some tables must not keep one of them out. */
+static enum doubt_cause suspicion_from_earlier_epoch(const struct context *ctx)
+{
+	const enum doubt_cause cause =
+		repl_state_missed_promotion(&ctx->repl, &ctx->datadir_state.repl);
+
+	return context_mode(ctx)->has_linear_history || cause == CAUSE_UNPROVEN_PRIMARY ?
+		       cause :
+		       CAUSE_NONE;
+}
+
 /*
  * Stops replication, verifies the history and points the server at the primary. The primary is
  * queried after replication has stopped, or its newest commits would seem errant.
  */
 static int verify_and_change_source(struct context *ctx, const struct config_node *primary)
 {
-	const bool becomes_suspected =
-		repl_state_missed_unproven_promotion(&ctx->repl, &ctx->datadir_state.repl);
+	const enum doubt_cause suspicion = suspicion_from_earlier_epoch(ctx);
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	int r = replica_drop_stale_relay_log(ctx);
 
@@ -390,8 +403,8 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	/* Left enabled, semi-synchronous commits would block the applier. */
 	if (!r)
 		r = source_set_semisync(ctx, false);
-	if (!r && becomes_suspected) /* after the rollback, which a suspicion would prevent */
-		r = doubt_raise(ctx, CAUSE_UNPROVEN_PRIMARY, NULL);
+	if (!r && suspicion) /* after the rollback, which a suspicion would prevent */
+		r = doubt_raise(ctx, suspicion, NULL);
 	if (r)
 		return r;
 	/* Discard a pending full copy: it may lack commits that this node acknowledges next. */
@@ -410,7 +423,7 @@ static int verify_and_change_source(struct context *ctx, const struct config_nod
 	ctx->status.errant_count = 0;
 	if (!r)
 		r = replica_publish_may_vote(ctx);
-	return !r && becomes_suspected ? refuse_if_tables_may_differ(ctx, &theirs) : r;
+	return !r && suspicion ? refuse_if_tables_may_differ(ctx, &theirs) : r;
 }
 
 /*

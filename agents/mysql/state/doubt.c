@@ -23,6 +23,7 @@ static const struct {
 	enum doubt_kind kind;
 	enum doubt_comparison comparison;
 	const char *messages[ADVICE_COUNT];
+	bool includes_primary;
 } causes[CAUSE_COUNT] = {
 	[CAUSE_UNKNOWN_TAINT] = {"unknown", DOUBT_TAINTED, COMPARE_NOTHING,
 		MESSAGES("the tables may differ from the primary's after filtered, skipped or unlogged transactions or an interrupted rollback")},
@@ -49,7 +50,7 @@ static const struct {
 	[CAUSE_ADOPTED_ERRANT] = {"adopted-errant", DOUBT_TAINTED, COMPARE_EVERYTHING,
 		MESSAGES("the tables may differ, because the primary has adopted this replica's errant GTIDs")},
 	[CAUSE_UNPROVEN_PRIMARY] = {"unproven-primary", DOUBT_TAINTED, COMPARE_EVERYTHING,
-		MESSAGES("the tables may differ, because a node was promoted with unproven tables")},
+		MESSAGES("the tables may differ, because a node was promoted with unproven tables"), true},
 	[CAUSE_UNKNOWN_DAMAGE] = {"unknown", DOUBT_UNPROVEN, COMPARE_NOTHING,
 		MESSAGES("the tables are unproven after an unclean stop or a corruption error (see quorate.unproven in the data directory)")},
 	[CAUSE_UNCLEAN_STOP] = {"unclean-stop", DOUBT_UNPROVEN, COMPARE_NOTHING,
@@ -58,6 +59,8 @@ static const struct {
 		MESSAGES("the tables are unproven after a corruption error (see quorate.unproven in the data directory)")},
 	[CAUSE_NONTRANSACTIONAL_WRITE] = {"nontransactional-write", DOUBT_UNPROVEN, COMPARE_NONTRANSACTIONAL,
 		MESSAGES("the tables are unproven after an unclean stop")},
+	[CAUSE_NONTRANSACTIONAL_PRIMARY] = {"nontransactional-primary", DOUBT_UNPROVEN, COMPARE_NONTRANSACTIONAL,
+		MESSAGES("the tables may differ, because a node was promoted after an unclean stop"), true},
 };
 /* clang-format on */
 
@@ -98,6 +101,12 @@ bool doubt_includes_innodb(const struct doubt *doubt)
 	       doubt_comparison(doubt) != COMPARE_NONTRANSACTIONAL;
 }
 
+bool doubt_includes_primary(const struct doubt *doubt)
+{
+	return doubt_comparison(doubt) && (causes[doubt->causes[DOUBT_TAINTED]].includes_primary ||
+					   causes[doubt->causes[DOUBT_UNPROVEN]].includes_primary);
+}
+
 const char *doubt_message(const struct doubt *doubt, enum doubt_kind kind, enum doubt_advice advice)
 {
 	return causes[doubt->causes[kind]].messages[advice];
@@ -113,6 +122,12 @@ enum doubt_kind doubt_kind_of(enum doubt_cause cause)
 bool doubt_is_suspicion(enum doubt_cause cause)
 {
 	return causes[cause].comparison != COMPARE_NOTHING;
+}
+
+bool doubt_replaces(enum doubt_cause cause, enum doubt_cause current)
+{
+	return !current || !doubt_is_suspicion(cause) ||
+	       (doubt_is_suspicion(current) && causes[cause].includes_primary);
 }
 
 static bool ends_with_cause(const struct buf *text, const char *name)

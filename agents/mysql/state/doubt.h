@@ -39,8 +39,12 @@ enum doubt_cause {
 	CAUSE_UNCLEAN_STOP,
 	CAUSE_CORRUPTION,
 	CAUSE_NONTRANSACTIONAL_WRITE,
+	CAUSE_NONTRANSACTIONAL_PRIMARY,
 	CAUSE_COUNT,
 };
+
+/* In the detail of CAUSE_NONTRANSACTIONAL_WRITE, the tables follow this text. */
+#define WRITTEN_TABLES_DETAIL "a non-transactional table was written"
 
 /* Zeroed: there is no doubt. Only doubt.c and context_doubt.c use the field. */
 struct doubt {
@@ -70,6 +74,9 @@ enum doubt_comparison doubt_comparison(const struct doubt *doubt);
 /* Returns whether the doubt extends beyond the non-transactional tables. */
 bool doubt_includes_innodb(const struct doubt *doubt);
 
+/* Returns whether this node is only suspected, and the primary too, so that a difference blames neither. */
+bool doubt_includes_primary(const struct doubt *doubt);
+
 enum doubt_advice {
 	ADVISE_NOTHING,
 	ADVISE_REBUILD,
@@ -85,6 +92,9 @@ const char *doubt_message(const struct doubt *doubt, enum doubt_kind kind,
 
 enum doubt_kind doubt_kind_of(enum doubt_cause cause);
 bool doubt_is_suspicion(enum doubt_cause cause);
+
+/* Returns whether a new cause replaces the current one of its kind. A suspicion must hide nothing. */
+bool doubt_replaces(enum doubt_cause cause, enum doubt_cause current);
 
 /* Convert between a cause and the content of its marker. `lines` are further lines, or "". */
 void doubt_print_marker(enum doubt_cause cause, const char *lines, struct buf *text);

@@ -28,5 +28,4 @@ enum follow_result {
 enum applier_remedy {
 	APPLIER_RETRY,
 	APPLIER_REBUILD, /* the same transaction has failed again */
-	APPLIER_REPORT,	 /* full copies have not helped */
 };

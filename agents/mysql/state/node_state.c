@@ -221,6 +221,24 @@ int data_loss_alert_save(const char *instance, const char *message)
 	return statedir_write_file(instance, "alert", &text);
 }
 
+int data_loss_alert_withdraw(const char *instance, const char *prefix)
+{
+	AUTO_RECORD struct record record = RECORD_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
+	char key[32], path[PATH_MAX];
+
+	statedir_read_record(instance, "alert", &record);
+	if (strncmp(record_get(&record, "message") ?: "", prefix, strlen(prefix)) != 0)
+		return 0;
+	(void)snprintf(key, sizeof(key), "earlier-%zu", record.count - 2);
+	if (!record_get(&record, key))
+		return statedir_file_path(instance, "alert", path) ?: unlink(path) ? -errno : 1;
+	if (record_set(&record, "message", record_get(&record, key)) ||
+	    record_set(&record, key, NULL) || record_format_kv(&record, &text))
+		return -ENOMEM;
+	return statedir_write_file(instance, "alert", &text) ?: 1;
+}
+
 void data_loss_alert_load(const char *instance, char *message, size_t size)
 {
 	AUTO_RECORD struct record record = RECORD_INIT;

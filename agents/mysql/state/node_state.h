@@ -130,6 +130,9 @@ void datadir_identity(const char *datadir, char id[DATADIR_IDENTITY_SIZE]);
 int data_loss_alert_save(const char *instance, const char *message);
 void data_loss_alert_load(const char *instance, char *message, size_t size);
 
+/* Ends the latest alert if it starts with `prefix`; an earlier one takes its place. Returns 1 if so, 0 or -errno. */
+int data_loss_alert_withdraw(const char *instance, const char *prefix);
+
 /*
  * What a node remembers in dual-primary mode. The file is a record with the keys version (1), authority
  * ("local" or "peer"), single_address, set_aside, promoted and peer_events. All but the first are optional.

@@ -108,6 +108,7 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 	read.promotion_min_transactions = fields_next_number(&f, "floor_size=", 0, LLONG_MAX);
 	read.conflict = fields_next_choice(&f, "conflict=", conflict_names);
 	read.unproven_epoch = fields_next_number(&f, "unproven=", 0, read.epoch);
+	read.nontransactional_epoch = fields_next_number(&f, "nontransactional=", 0, read.epoch);
 	*repl = read;
 	return 0;
 }
@@ -123,6 +124,8 @@ void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 		buf_addf(text, " conflict=%s", conflict_names[repl->conflict]);
 	if (repl->unproven_epoch)
 		buf_addf(text, " unproven=%lld", repl->unproven_epoch);
+	if (repl->nontransactional_epoch)
+		buf_addf(text, " nontransactional=%lld", repl->nontransactional_epoch);
 }
 
 bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
@@ -169,7 +172,8 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	struct repl_state next = {.epoch = repl->epoch + 1,
 				  .ack_nodes = *voters,
 				  .conflict = repl->conflict,
-				  .unproven_epoch = repl->unproven_epoch};
+				  .unproven_epoch = repl->unproven_epoch,
+				  .nontransactional_epoch = repl->nontransactional_epoch};
 
 	(void)snprintf(next.primary, sizeof(next.primary), "%s", node);
 	memcpy(next.disabled_events, repl->disabled_events, sizeof(next.disabled_events));
@@ -178,10 +182,14 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 	return next;
 }
 
-bool repl_state_missed_unproven_promotion(const struct repl_state *repl,
-					  const struct repl_state *own)
+enum doubt_cause repl_state_missed_promotion(const struct repl_state *repl,
+					     const struct repl_state *own)
 {
-	return own->epoch && own->epoch < repl->unproven_epoch;
+	if (own->epoch && own->epoch < repl->unproven_epoch)
+		return CAUSE_UNPROVEN_PRIMARY;
+	return own->epoch && own->epoch < repl->nontransactional_epoch ?
+		       CAUSE_NONTRANSACTIONAL_PRIMARY :
+		       CAUSE_NONE;
 }
 
 static bool may_edit_sync_and_ack_sets(const struct repl_state *repl, const char *primary,

@@ -15,6 +15,7 @@
 #pragma once
 
 #include "mysql/node_names.h"
+#include "mysql/state/doubt.h"
 
 struct gtid_set;
 
@@ -80,6 +81,8 @@ struct repl_state {
 	enum repl_conflict conflict;
 	/* The last epoch whose primary was promoted with tables that may differ from its position; or 0. */
 	long long unproven_epoch;
+	long long
+		nontransactional_epoch; /* the last in which only non-transactional tables were in doubt */
 	enum repl_state_freshness freshness;
 };
 
@@ -94,7 +97,7 @@ void repl_state_print(const struct repl_state *repl, struct buf *text);
 /*
  * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-",
  * then "floor_size=9" unless that is 0, "conflict=held" or "conflict=resolved" if there is one, and
- * "unproven=5" unless that is 0. The parser skips further fields.
+ * "unproven=5" and "nontransactional=6" unless they are 0. The parser skips further fields.
  */
 int repl_state_parse_full(struct repl_state *repl, const char *text);
 void repl_state_print_full(const struct repl_state *repl, struct buf *text);
@@ -122,11 +125,11 @@ struct repl_state repl_state_next_epoch(const struct repl_state *repl, const cha
 					const struct node_names *voters);
 
 /*
- * Returns whether data that last took part in the state `own` have missed the promotion of unproven tables.
+ * Returns a cause if data that last took part in the state `own` have missed the promotion of unproven tables.
  * Equal positions then do not show that they are equal to the primary's.
  */
-bool repl_state_missed_unproven_promotion(const struct repl_state *repl,
-					  const struct repl_state *own);
+enum doubt_cause repl_state_missed_promotion(const struct repl_state *repl,
+					     const struct repl_state *own);
 
 /*
  * Add the replica `node` to `ack_nodes`, add it to `sync_set`, and remove it from both;

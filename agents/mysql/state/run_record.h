@@ -86,6 +86,8 @@ struct run_record {
 	bool reinit_requested;	   /* by the administrator, until a monitor requests the copy */
 	bool copy_confirmed;	   /* by the same command, until that copy is installed */
 	long long applier_retried_at; /* how many transactions were applied before a data error */
+	const char *comparison_error; /* why the last comparison of the tables could not finish */
+	struct run_timer comparison_pause; /* since that has happened again */
 
 	/* Applying the relay log. */
 	const char *catch_up_position;	     /* the applier must reach it before a promotion */

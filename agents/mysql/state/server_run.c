@@ -14,6 +14,7 @@
 
 #define SERVER_RUN_VERSION "1"
 #define SERVER_RUN_BYTES_MAX 16384U
+#define TABLE_LIST_LENGTH_MAX 90 /* so that an alert fits into the status */
 /* The data and index files of MyISAM, Aria, CSV and ARCHIVE, without those of temporary tables. */
 #define NONTRANSACTIONAL_FILE_PATTERN "[!#]*.@(MYD|MYI|MAD|MAI|CSV|ARZ)"
 /* MariaDB does not sync these, so a power failure can leave them empty. No valid one is. */
@@ -103,12 +104,35 @@ struct unprotected_file_search {
 	char *found;
 };
 
+/* Adds the file's table to a list, unless it is there. Returns 1 when the list is full. */
+static int list_table(char list[TABLE_FILE_NAME_SIZE], const char *path)
+{
+	const size_t length = strlen(list), stem = (size_t)(strrchr(path, '.') - path);
+
+	for (const char *name = list; *name; name += strspn(name, ", ")) {
+		const size_t name_length = strcspn(name, ",");
+
+		if (name_length == stem && !strncmp(name, path, stem))
+			return 0;
+		name += name_length;
+	}
+	if (length && length + stem > TABLE_LIST_LENGTH_MAX) {
+		(void)snprintf(list + length, TABLE_FILE_NAME_SIZE - length, " and others");
+		return 1;
+	}
+	(void)snprintf(list + length, TABLE_FILE_NAME_SIZE - length, "%s%.*s", length ? ", " : "",
+		       (int)stem, path);
+	return 0;
+}
+
 static int store_if_unprotected(const struct database_file *file, void *data)
 {
 	const struct unprotected_file_search *search = data;
 
 	if (!is_unprotected_file(file->database_fd, file->name, search->kind, search->since_ms))
 		return 0;
+	if (search->kind == NONTRANSACTIONAL_DATA)
+		return list_table(search->found, file->path);
 	(void)snprintf(search->found, TABLE_FILE_NAME_SIZE, "%s", file->path);
 	return 1;
 }

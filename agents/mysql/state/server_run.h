@@ -29,7 +29,8 @@ enum durability {
 struct server_run {
 	char process_id[SERVER_PROCESS_ID_SIZE]; /* PID and start time, unique within a boot */
 	char boot_id[BOOT_ID_SIZE];
-	long long started_at_ms;    /* since 1970 */
+	long long
+		started_at_ms; /* since 1970; or later, when the tables were last proved and synced */
 	enum durability durability; /* the lowest that was observed */
 	/* InnoDB removes this file at a clean shutdown. A relative path starts in the data directory. */
 	char temp_tablespace[PATH_MAX];
@@ -51,7 +52,7 @@ enum unprotected_file {
 
 /*
  * Looks for a file of that kind that was modified since that time. System schemas are ignored.
- * Returns 0 or -errno; `name` is one such file, or empty.
+ * Returns 0 or -errno; `name` is empty, one empty definition, or a list of tables: "app/a, app/b".
  */
 int find_unprotected_file(int dir, enum unprotected_file kind, long long since_ms,
 			  char name[TABLE_FILE_NAME_SIZE]);

@@ -12,6 +12,7 @@
 
 #include "base/hash.h"
 #include "host/privileges.h"
+#include "mysql/copy/rebuild.h"
 #include "mysql/watcher/private.h"
 #include "mysql/watcher/watcher.h"
 
@@ -33,7 +34,9 @@ static void copy_job_print_progress(const struct copy_job *job, struct buf *text
 {
 	buf_addf(text, "%sfull copy ", text->length ? "; " : "");
 	if (!job->transferring) {
-		buf_addf(text, "is wanted%s%s", *job->error ? ", and failed: " : "", job->error);
+		const char *link = rebuild_is_refusal(job->error) ? "; " : ", and failed: ";
+
+		buf_addf(text, "is wanted%s%s", *job->error ? link : "", job->error);
 	} else if (!strcmp(job->status.phase, COPY_PHASE_PREPARE)) {
 		buf_addf(text, "of %s: received, preparing the backup", job->status.peer);
 	} else {
@@ -54,10 +57,17 @@ static void copy_job_handle_line(struct copy_job *job, const char *text)
 		job->transferring = false;
 		retry_reset(&job->retry);
 	}
-	if (!strncmp(text, "failed ", 7))
+	if (!strncmp(text, "failed ", 7)) {
+		job->was_allowed = !rebuild_is_refusal(text + 7);
+		if (!job->was_allowed && strcmp(text + 7, job->error) != 0)
+			log_line(&job->watcher->log, LOG_WARNING, "%s", text + 7);
 		(void)snprintf(job->error, sizeof(job->error), "%s", text + 7);
+	}
 	if (copy_process_parse_status(text, &status))
 		return;
+	job->was_allowed = true;
+	if (rebuild_is_refusal(job->error))
+		*job->error = '\0';
 	if (!job->transferring || strcmp(status.phase, job->status.phase) != 0)
 		job->progress = (struct copy_progress){.started_at_ns = now, .logged_at_ns = now};
 	job->transferring = true;
@@ -89,6 +99,11 @@ static void copy_job_on_failure(struct copy_job *job, const char *error)
 {
 	struct watcher *w = job->watcher;
 
+	if (rebuild_is_refusal(error)) { /* it has cost little, and was logged when it was new */
+		retry_reset(&job->retry);
+		retry_later(&job->retry);
+		return;
+	}
 	log_line(&w->log, LOG_WARNING, "cannot %s %s: %s", job->subcommand, job->object, error);
 	if (job != &w->copy_jobs.donor && job != &w->copy_jobs.joiner)
 		return;
@@ -151,7 +166,9 @@ static int copy_job_start(struct copy_job *job)
 	r = context_read_repl_password(&ctx);
 	if (!r) {
 		job->password_hash = hash_text(ctx.repl_password);
-		*job->error = '\0';
+		if (!rebuild_is_refusal(
+			    job->error)) /* or the status would change at each attempt */
+			*job->error = '\0';
 		buf_clear(&job->partial_line);
 		r = watcher_spawn_subcommand(w, plan, &job->child, &fault);
 	}
@@ -206,6 +223,9 @@ int copy_jobs_set_copy_requested(struct watcher *w, bool requested)
 		return -ENOENT;
 	if (requested && jobs->copy_awaits_install && !jobs->replica_repair.child)
 		return 0;
+	if (!jobs->copy_requested && rebuild_is_refusal(jobs->joiner.error))
+		*jobs->joiner.error = '\0';
+	jobs->joiner.was_allowed &= jobs->copy_requested;
 	jobs->copy_requested = requested;
 	jobs->copy_awaits_install = false;
 	if (!requested && jobs->joiner.child)
@@ -241,6 +261,12 @@ void copy_jobs_on_password_update(struct copy_jobs *jobs, const char *password)
 bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs)
 {
 	return jobs->copy_requested || jobs->copy_awaits_install;
+}
+
+bool copy_jobs_copy_may_be_refused(const struct watcher *w)
+{
+	return w->copy_jobs.copy_requested && w->config->resync != RESYNC_NONE &&
+	       !w->copy_jobs.joiner.was_allowed;
 }
 
 const char *copy_jobs_joiner_error(const struct copy_jobs *jobs)
@@ -323,7 +349,8 @@ void reinit_handle_request(struct watcher *w, struct control_request *request, b
 	if (!r && *jobs->reinit_precheck.error)
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO, "%s; nothing was changed",
 			      jobs->reinit_precheck.error);
-	if (!r && *copy_jobs_joiner_error(jobs) && !jobs->reinit_precheck.child)
+	if (!r && *copy_jobs_joiner_error(jobs) && !jobs->reinit_precheck.child &&
+	    !rebuild_is_refusal(jobs->joiner.error))
 		r = fault_set(&fault, FAULT_GENERIC, -EREMOTEIO,
 			      "the full copy failed and will be retried: %s",
 			      copy_jobs_joiner_error(jobs));

@@ -362,6 +362,7 @@ static int inspect_and_adjust_replication(struct server_job *job)
 	datadir_identity(ctx->config->datadir, results->datadir_id);
 	results->data_consistency = eligibility_data_consistency(ctx);
 	results->taint_is_suspicion = doubt_comparison(&ctx->doubt) == COMPARE_EVERYTHING;
+	results->comparison_failed = run_record_get(ctx->call, comparison_error);
 	results->may_vote = eligibility_may_vote(ctx);
 	results->only_suspicion_prevents_vote = eligibility_only_suspicion_prevents_vote(ctx);
 	results->errant_count = eligibility_errant_count(ctx);
@@ -503,8 +504,13 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 	const struct local_server *s = &w->server;
 	const struct server_status *status = &s->status;
 	/* Like a copy, that takes long, and the node cannot vote meanwhile. */
-	const bool verifies = w->copy_jobs.replica_repair.child &&
-			      s->poll_results.taint_is_suspicion;
+	const bool verifies =
+		(w->copy_jobs.replica_repair.child || s->poll_results.comparison_failed) &&
+		s->poll_results.taint_is_suspicion;
+	/* A node that keeps its data stays a voter, unless that would block a failover to another one. */
+	const bool keeps_vote =
+		copy_jobs_copy_may_be_refused(w) &&
+		(s->poll_results.position_is_complete || s->repl.sync_set.count == 1);
 
 	*report = (struct peer_report){
 		.vote = {.epoch = s->datadir_state.repl.epoch,
@@ -513,7 +519,7 @@ int build_local_report(struct watcher *w, struct peer_report *report)
 		.state = classify_server_state(w),
 		.lag_s = PEER_REPORT_LAG_UNKNOWN,
 		.awaits_full_copy = (copy_jobs_copy_is_pending(&w->copy_jobs) || verifies) &&
-				    !status->semisync_replica,
+				    !keeps_vote && !status->semisync_replica,
 		.sync_set = s->repl.sync_set,
 	};
 	(void)STR_CONCAT(report->vote.node, w->local_node);

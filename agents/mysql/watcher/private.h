@@ -75,7 +75,7 @@ struct poll_results {
 	enum data_consistency data_consistency; /* like the next two, from roles/eligibility.c */
 	bool may_vote;
 	long long errant_count;
-	bool taint_is_suspicion;
+	bool taint_is_suspicion, comparison_failed;
 	bool only_suspicion_prevents_vote;
 	bool position_is_complete;		/* see position_is_complete() in poll.c */
 	char datadir_id[DATADIR_IDENTITY_SIZE]; /* datadir_identity() */
@@ -202,6 +202,7 @@ struct copy_jobs {
 		struct child *child;
 		bool cancelled; /* the child was killed */
 		bool transferring;
+		bool was_allowed; /* an attempt at the requested copy has met no refusal */
 		struct copy_status status;
 		struct copy_progress progress;
 		struct buf partial_line;
@@ -381,6 +382,7 @@ void copy_jobs_on_password_update(struct copy_jobs *jobs, const char *password);
 
 /* Returns whether this node waits for a copy, or for its installation. */
 bool copy_jobs_copy_is_pending(const struct copy_jobs *jobs);
+bool copy_jobs_copy_may_be_refused(const struct watcher *w); /* or was; see copy/rebuild.h */
 
 /* Returns why the last attempt at a requested copy failed, or "". */
 const char *copy_jobs_joiner_error(const struct copy_jobs *jobs);
