@@ -28,6 +28,7 @@ struct context {
 	/* How long one wait for the applier may last. After that, it continues in the background. */
 	long long apply_timeout_ms;
 	bool may_disconnect_clients; /* those that block the applier, as in a promotion */
+	bool reports_awaited_copy; /* the watcher does, until the repair that installs it has ended */
 	char local_node[NODE_NAME_MAX];
 	struct config_nodes nodes;
 	char repl_password[256];	   /* of the replication user */

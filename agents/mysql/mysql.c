@@ -131,7 +131,7 @@ static int mysql_ensure_active(struct call *call, const void *config)
 			return r;
 		start_watcher(&ctx);
 		/* If a notification follows, it does that, and clients need not wait for it. */
-		if (!getenv("OCF_RESKEY_CRM_meta_notify_promote_uname"))
+		if (!call_get_meta("notify_promote_uname"))
 			(void)set_promotion_score(call, SCORE_PRIMARY);
 		return 0;
 	}

@@ -22,6 +22,9 @@ void dual_authority_refresh(struct context *ctx, bool only_if_due);
 /* Returns whether Pacemaker leaves this instance to the administrator, as in maintenance mode. */
 bool dual_authority_is_unmanaged(struct context *ctx);
 
+/* Returns whether the other node's watcher reports a writable server, whose port may be blocked. */
+bool dual_authority_peer_reports_writable(struct context *ctx);
+
 /* Makes this primary withdraw its promotion score until it is demoted. `reason` describes the other node. */
 void dual_authority_step_down(struct context *ctx, const char *reason);
 
@@ -67,7 +70,7 @@ void dual_conflict_describe(const struct context *ctx, struct fault *fault);
 /* dual_election.c ------------------------------------------------------------------------------ */
 
 /*
- * With a single primary, the next four do nothing, and return 0 or false. `votes` starts with the
+ * With a single primary, the next three do nothing, and return 0 or false. `votes` starts with the
  * local vote.
  */
 
@@ -76,12 +79,6 @@ void dual_conflict_describe(const struct context *ctx, struct fault *fault);
  * that mode. Call it before a start.
  */
 void dual_election_record_crash(struct context *ctx);
-
-/*
- * Returns whether the other node has restarted too, which leaves its receiver stopped. It then needs
- * this node's vote.
- */
-bool dual_election_peer_needs_vote(struct context *ctx);
 
 /*
  * Returns -EAGAIN if the other node is writable, or must vote or be promoted first. Otherwise clears the position in
@@ -112,6 +109,12 @@ enum bootstrap_comparison dual_election_compare_initial_data(struct context *ctx
  * started, that receiver would reconnect and fetch transactions that were never acknowledged.
  */
 bool dual_rejoin_must_stay_down(struct context *ctx);
+
+/*
+ * Returns whether the other node has restarted too, which leaves its receiver stopped. It then needs
+ * this node's vote.
+ */
+bool dual_rejoin_peer_needs_vote(struct context *ctx);
 
 /*
  * Returns whether this node is the authority, and the other has stopped receiving. Unless that has already

@@ -15,6 +15,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "cluster/pacemaker.h"
 #include "mysql/watcher_client.h"
 #include "ocf/cluster_query.h"
 #include "ocf/start_gate.h"
@@ -119,6 +120,16 @@ static bool query_peer_report(struct context *ctx, struct peer_report *ret_repor
 		}
 	}
 	return found;
+}
+
+bool dual_authority_peer_reports_writable(struct context *ctx)
+{
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
+
+	if (!node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name))
+		return false;
+	pacemaker_await_stable_membership(&ctx->deadline); /* a split would hide the report */
+	return query_peer_report(ctx, &report) && report.state == STATE_PRIMARY;
 }
 
 /*

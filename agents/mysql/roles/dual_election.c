@@ -39,15 +39,6 @@ void dual_election_record_crash(struct context *ctx)
 		run_record_update(ctx->call, primary_crashed, crashed);
 }
 
-bool dual_election_peer_needs_vote(struct context *ctx)
-{
-	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
-
-	return context_is_dual_primary(ctx) &&
-	       context_try_query_peer_status(ctx, dual_primary_peer(ctx), &theirs) &&
-	       !theirs.receiving && !theirs.receiver_connecting;
-}
-
 /*
  * Returns -EAGAIN, with the fault set, if the other node may hold the only copy of commits that this
  * election cannot fetch. `theirs` is NULL if it has not answered.

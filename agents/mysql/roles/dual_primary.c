@@ -217,6 +217,9 @@ int dual_primary_join(struct context *ctx)
 
 	run_record_update(ctx->call, first_primary_needs_restart, false);
 	facts.peer = query_peer(ctx, &theirs);
+	/* Pacemaker promotes the second primary while the first is running, so silence allows no election. */
+	if (facts.peer == DUAL_PEER_SILENT && dual_authority_peer_reports_writable(ctx))
+		facts.peer = DUAL_PEER_WRITABLE;
 	transition = dual_transition(DUAL_ON_PROMOTE, &facts);
 	if (transition.obstacle)
 		return context_fail(ctx, -EBUSY, "%s", transition.obstacle);

@@ -20,9 +20,18 @@
 
 #define REMOVAL_POLL_INTERVAL_MS 500
 
+bool dual_rejoin_peer_needs_vote(struct context *ctx)
+{
+	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+
+	return context_is_dual_primary(ctx) &&
+	       context_try_query_peer_status(ctx, dual_primary_peer(ctx), &theirs) &&
+	       !theirs.receiving && !theirs.receiver_connecting;
+}
+
 bool dual_rejoin_may_resume(struct context *ctx)
 {
-	return ctx->dual.authority == AUTHORITY_LOCAL && dual_election_peer_needs_vote(ctx);
+	return ctx->dual.authority == AUTHORITY_LOCAL && dual_rejoin_peer_needs_vote(ctx);
 }
 
 bool dual_rejoin_must_stay_down(struct context *ctx)
@@ -61,7 +70,7 @@ bool dual_rejoin_relay_log_is_stale(const struct context *ctx)
 	const bool has_restarted = !replicates && !status->may_vote;
 
 	return is_returning(ctx) && ctx->datadir_state.server_state == STATE_PRIMARY &&
-	       status->has_source && has_restarted;
+	       has_restarted;
 }
 
 int dual_rejoin_require_drained_primary(struct context *ctx, const struct server_status *primary)
@@ -81,7 +90,9 @@ int dual_rejoin_require_finished_takeover(struct context *ctx, const struct serv
 	return dual_rejoin_require_drained_primary(ctx, primary);
 }
 
+/* A vote would hide that the relay log is stale, and the position would keep transactions that were cut off. */
 bool dual_rejoin_withholds_vote(const struct context *ctx)
 {
-	return is_returning(ctx) && ctx->datadir_state.server_state == STATE_REPLICATING;
+	return dual_rejoin_relay_log_is_stale(ctx) ||
+	       (is_returning(ctx) && ctx->datadir_state.server_state == STATE_REPLICATING);
 }

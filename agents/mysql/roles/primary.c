@@ -240,6 +240,10 @@ static int observe_replicas_and_confirm(struct context *ctx, long long timeout_m
 	return primary_observe_replicas(ctx, timeout_ms, facts, seen);
 }
 
+/*
+ * Pacemaker also notifies the stop of a node that it has not fenced. Its receiver may still acknowledge, so it
+ * only leaves the in-sync set if a third node could be elected without it.
+ */
 static int primary_observe_membership(struct context *ctx, struct sync_set_facts *facts)
 {
 	const int r = context_require_quorum(ctx);
@@ -249,11 +253,16 @@ static int primary_observe_membership(struct context *ctx, struct sync_set_facts
 	facts->unclean_nodes.count = 0;
 	for (size_t i = 0; !r && i < ctx->repl.ack_nodes.count; i++) {
 		const char *node = ctx->repl.ack_nodes.names[i];
+		const bool seems_stopped = node_names_has(&facts->nodes_unable_to_ack, node);
+		const bool needs_proof = facts->has_majority && config_find_node(&ctx->nodes, node);
 
-		if (strcmp(node, EXTERNAL_REPLICA_NAME) != 0 &&
-		    !node_names_has(&facts->nodes_unable_to_ack, node) &&
-		    context_node_is_unclean(ctx, node))
-			(void)node_names_add(&facts->unclean_nodes, node);
+		if (!strcmp(node, EXTERNAL_REPLICA_NAME) || (seems_stopped && !needs_proof) ||
+		    !context_node_is_unclean(ctx, node))
+			continue;
+		(void)node_names_add(&facts->unclean_nodes, node);
+		node_names_remove(&facts->nodes_unable_to_ack, node);
+		if (seems_stopped)
+			(void)node_names_add(&facts->errant_or_broken, node);
 	}
 	return r;
 }
@@ -290,6 +299,8 @@ static void primary_read_watcher_reports(struct context *ctx, struct sync_set_fa
 		node_names_remove(&unlisted, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
+		if (reports[i].state == STATE_REPLICATING) /* whatever a notification has said */
+			node_names_remove(&facts->nodes_unable_to_ack, reports[i].vote.node);
 		if (reports[i].awaits_full_copy || (reports[i].state == STATE_DOWN &&
 						    reports[i].health.problem == PROBLEM_STORAGE))
 			(void)node_names_add(&facts->nodes_unable_to_ack, reports[i].vote.node);
@@ -342,16 +353,36 @@ static bool must_await_fencing(struct context *ctx)
 }
 
 /*
+ * Returns whether the other of two nodes has left, and may still fence this one. It may not have seen its removal
+ * from the in-sync set. Without fencing, Pacemaker reports such a node as stopped, but only after it has left.
+ */
+static bool lost_peer_may_take_over(const struct context *ctx, const struct sync_set_facts *facts,
+				    const struct node_names *earlier_members)
+{
+	const char *peer = dual_primary_peer(ctx)->name;
+
+	if (ctx->nodes.count != 2 || facts->has_majority ||
+	    (node_names_has(&facts->nodes_unable_to_ack, peer) &&
+	     !node_names_has(earlier_members, peer)))
+		return false;
+	return context_node_is_unclean(ctx, peer);
+}
+
+/*
  * Renews the facts for sync_plan_may_skip_acks(). A split can stall commits before Corosync has detected it. A
  * replica that left the in-sync set for that reason could not take over if this node were fenced.
  */
 static int primary_confirm_membership(struct context *ctx, struct sync_set_facts *facts)
 {
+	const struct node_names earlier_members = ctx->partition_members;
 	int r;
 
 	pacemaker_await_stable_membership(&ctx->deadline);
 	r = primary_observe_membership(ctx, facts);
-	facts->fencing_is_pending = !r && must_await_fencing(ctx);
+	/* A node that has just been without quorum may be fenced, although it is a member again. */
+	facts->fencing_is_pending = !r && (run_record_get(ctx->call, write_fenced) ||
+					   must_await_fencing(ctx) ||
+					   lost_peer_may_take_over(ctx, facts, &earlier_members));
 	return r;
 }
 

@@ -688,6 +688,24 @@ static int require_common_history(struct context *ctx)
 	return 0;
 }
 
+/*
+ * A split delays the votes or the announcement of the epoch, so only a slow promotion is checked. The last of
+ * two nodes keeps quorum, but may be the one that is fenced.
+ */
+static int require_no_split(struct context *ctx)
+{
+	const size_t members = ctx->partition_members.count;
+	int r = 0;
+
+	if (clock_ns(CLOCK_MONOTONIC) - ctx->call->started_at_ns > MEMBERSHIP_MAX_AGE_NS)
+		r = context_require_quorum(ctx);
+	if (r || members == 1 || ctx->partition_members.count > 1)
+		return r;
+	return context_fail(ctx, -EAGAIN,
+			    "cannot promote %s: the other node has left the cluster meanwhile",
+			    ctx->local_node);
+}
+
 static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
@@ -710,10 +728,12 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	if (!r)
 		r = promote_catch_up(ctx, ahead);
 	promotion_timing_end_phase(timing, "drain");
-	if (!r && clock_ns(CLOCK_MONOTONIC) - ctx->call->started_at_ns > MEMBERSHIP_MAX_AGE_NS)
-		r = context_require_quorum(ctx);
+	if (!r)
+		r = require_no_split(ctx);
 	if (!r)
 		r = promote_start_epoch(ctx, &votes);
+	if (!r)
+		r = require_no_split(ctx);
 	promotion_timing_end_phase(timing, "epoch");
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_variables(ctx);

@@ -198,7 +198,7 @@ static bool recovery_should_await_successor(struct context *ctx)
 {
 	if (dual_rejoin_must_stay_down(ctx))
 		return true;
-	return !dual_election_peer_needs_vote(ctx) && peers_can_elect_primary(ctx);
+	return !dual_rejoin_peer_needs_vote(ctx) && peers_can_elect_primary(ctx);
 }
 
 bool recovery_defer_to_watcher(struct context *ctx, bool starts)
@@ -246,7 +246,7 @@ bool recovery_needs_start_action(struct context *ctx)
 	if (!known)
 		return false;
 	if (ctx->dialect->flavour == GTID_MYSQL && ctx->config->rejoin != REJOIN_MANUAL &&
-	    !dual_election_peer_needs_vote(ctx))
+	    !dual_rejoin_peer_needs_vote(ctx))
 		return true;
 	return dual_rejoin_must_stay_down(ctx);
 }

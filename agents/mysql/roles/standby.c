@@ -72,6 +72,7 @@ int standby_start(struct context *ctx)
 
 	if (r > 0) /* a full copy comes with its own quorate.state */
 		context_load_state(ctx);
+	ctx->reports_awaited_copy = r > 0 && ctx->policy.rollback == ROLLBACK_RUN;
 	if (r >= 0 && uses_elections)
 		r = standby_read_repl_state(ctx);
 	if (!r)
@@ -126,9 +127,10 @@ bool replication_source_is_current(const struct context *ctx)
 	       ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
+/* While this node reports that it awaits a copy, the primary may remove it from `ack_nodes` at any moment. */
 static bool may_acknowledge_commits(const struct context *ctx)
 {
-	return node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
+	return !ctx->reports_awaited_copy && node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
 }
 
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,
@@ -341,13 +343,15 @@ static int follow_await_semisync_admission(struct context *ctx, const struct ser
 {
 	const struct deadline wait = deadline_capped(
 		&ctx->deadline, ctx->policy.is_urgent ? 0 : SEMISYNC_ADMISSION_TIMEOUT_MS);
+	const bool may_still_apply_ours = context_is_dual_primary(ctx) && theirs->has_source;
 	const long long epoch = ctx->repl.epoch;
 	long long self = 0;
 	int r = 0;
 
 	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
-	    !binlog_state_lacks_server_gtids(&ctx->status.binlog_state, &theirs->binlog_state,
-					     (uint32_t)self))
+	    (!may_still_apply_ours &&
+	     !binlog_state_lacks_server_gtids(&ctx->status.binlog_state, &theirs->binlog_state,
+					      (uint32_t)self)))
 		return 0;
 	while (!r && !may_acknowledge_commits(ctx)) {
 		if (deadline_passed(&wait))

@@ -7,6 +7,8 @@
 
 #include "mysql/roles/dual.h"
 
+#define ABSENT_NODE_REVISIONS_MAX 1000 /* far more than it can write without a majority */
+
 static int stop_receiver_and_sync_relay_log(struct context *ctx)
 {
 	int r = replica_stop_receiver(ctx);
@@ -34,6 +36,20 @@ static int sync_acknowledged_commits(struct context *ctx)
 	return r ? r : durability_flush_redo_log(ctx);
 }
 
+/*
+ * A node that has left may have stored an epoch of its own during the split, before it was fenced. It has
+ * acknowledged nothing in it, so this node's state must be the later one when they meet again.
+ */
+static void outrank_absent_nodes(const struct context *ctx, struct repl_state *next)
+{
+	if (node_names_has_all(&ctx->partition_members, &ctx->repl.sync_set))
+		return;
+	if (context_is_dual_primary(ctx))
+		next->epoch = ctx->repl.epoch + 1;
+	if (next->epoch > ctx->repl.epoch)
+		next->revision += ABSENT_NODE_REVISIONS_MAX;
+}
+
 int sync_set_store(struct context *ctx, const struct repl_state *next)
 {
 	struct repl_state alone = *next;
@@ -50,6 +66,7 @@ int sync_set_store(struct context *ctx, const struct repl_state *next)
 		alone.conflict = CONFLICT_HELD;
 	if (!r)
 		r = sync_acknowledged_commits(ctx);
+	outrank_absent_nodes(ctx, &alone);
 	if (!r)
 		r = context_write_repl_state(ctx, &alone);
 	if (!r)
