@@ -487,6 +487,16 @@ test_libs = $(call test_archives,$1) $(VERSION_O) $(call libs,$(TEST_PKGS))
 own_headers = $(shell sed -n 's/^#include "\([^/"]*\)\.h"$$/\1/p' $1)
 support = $(patsubst %.c,$(O)/%.o,$(wildcard $(patsubst %,tests/unit/%.c,$(call own_headers,$1))))
 $(B)/tests/cluster/rsync-wrong-history: private ALL_LDFLAGS += -Wl,--wrap=lineage_contains,--wrap=lineage_compare
+# The simulation's definitions come first, and replace those of the product (tests/simulation/world.h).
+SIMULATION_OBJECTS := $(call objects,tests/simulation)
+SIMULATION_LDFLAGS := $(SIMULATION_OBJECTS) -Wl,-z,muldefs \
+	$(patsubst %,-Wl$(comma)--wrap=%,clock_gettime close fstatat fsync poll signal)
+$(B)/tests/unit/test-mysql-simulation: $(SIMULATION_OBJECTS)
+$(B)/tests/unit/test-mysql-simulation: private ALL_LDFLAGS += $(SIMULATION_LDFLAGS)
+# The simulation with one changed source file, for tests/simulation/mutate.
+$(B)/mutants/%: $(B)/mutants/%.c FORCE
+	$(Q)$(link) -w $(SIMULATION_LDFLAGS) $< $(O)/tests/unit/test-mysql-simulation.o \
+		$(call test_libs,tests/unit/test-mysql-simulation.c)
 $(O)/cli/migrate/stock_script.o: cli/migrate/stock_steps.sh
 $(O)/cli/%.o $(O)/readyd/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
 

@@ -1,0 +1,305 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "faults.h"
+
+#include <string.h>
+
+#define MILESTONE_TIMEOUT_MS 25000
+#define FAULTS_MAX 4
+
+/* Many faults are about as long as one of the timeouts. */
+static long long random_end(void)
+{
+	return world.now_ms + 1 + random_below(random_percent(70) ? 12000 : 45000);
+}
+
+static void hang_server(struct node *node)
+{
+	if (server_answers(node))
+		node->server.hangs_until = random_end();
+}
+
+static void kill_watcher(struct node *node)
+{
+	watcher_stop(node);
+}
+
+static void cut_all_power(struct node *unused)
+{
+	FOR_EACH_NODE(node)
+	node_power_off(node);
+}
+
+static void isolate(struct node *node)
+{
+	node->isolated_until = random_end();
+}
+
+static void isolate_until_fencing(struct node *node)
+{
+	node->isolated_until = world.now_ms + world.pace.failure_detection +
+			       random_below((unsigned)world.pace.fencing / 2);
+}
+
+static void isolate_without_fencing(struct node *node)
+{
+	isolate(node);
+	world.fencing_fails_until = random_end() + 10000;
+}
+
+static void restart_switch(struct node *unused)
+{
+	const long long end = random_end();
+
+	FOR_EACH_NODE(node)
+	node->isolated_until = random_percent(50) ? end : end + random_below(10000);
+}
+
+static void block_port(struct node *node)
+{
+	node->port_blocked_until = random_end();
+}
+
+static void put_in_standby(struct node *node)
+{
+	node->instance.standby_until = random_end();
+}
+
+static void switch_over(struct node *node)
+{
+	node->instance.avoids_promotion_until = world.now_ms + 1 + random_below(5000);
+}
+
+static void restart_instance(struct node *node)
+{
+	node->instance.failed = node->instance.role >= INSTANCE_UNPROMOTED;
+}
+
+static void clean_up(struct node *node)
+{
+	if (!process_is_running(node, PROCESS_ACTION) && !node->instance.failed)
+		node->instance.role = INSTANCE_UNKNOWN;
+}
+
+/* An administrator pushes an old configuration, or edits the replication state in it. */
+static void edit_cib(struct node *editor)
+{
+	struct cib_option option = editor->option;
+
+	option.version++;
+	option.value.epoch += (int)random_below(3) - 1;
+	option.value.ack_nodes.count = 0;
+	FOR_EACH_NODE(node)
+	if (random_percent(70) || !strcmp(node->name, option.value.primary))
+		(void)node_names_add(&option.value.ack_nodes, node->name);
+	option.value.sync_set = option.value.ack_nodes;
+	FOR_EACH_NODE(node)
+	if (node_is_member(editor, node))
+		node->option = option;
+}
+
+static bool is_replica(const struct node *node)
+{
+	return world.setup.primary_count == 1 && node->instance.role == INSTANCE_UNPROMOTED &&
+	       strcmp(world.latest_state.primary, node->name) != 0;
+}
+
+/* A former primary would repeat the GTID of a transaction that it lacks, which nothing can detect. */
+static void write_on_replica(struct node *node)
+{
+	for (int i = 0; i < world.transaction_count; i++)
+		if (world.transactions[i].server_id == server_id_of(node) &&
+		    !(tables_of(node) & BIT(i)))
+			return;
+	if (is_replica(node) && server_answers(node) && node->server.receiver == RECEIVER_CONNECTED)
+		(void)server_commit(node, false);
+}
+
+static void restore_backup(struct node *node)
+{
+	if (!is_replica(node) || process_is_running(node, PROCESS_ACTION))
+		return;
+	server_crash(node);
+	server_truncate(node, (int)random_below((unsigned)node->datadir.binlog.count + 1));
+	server_purge_relay_log(node);
+	node->datadir.identity = ++world.next_id;
+}
+
+enum effect {
+	KEEPS_REDUNDANCY, /* the other nodes can continue if any one is lost afterwards */
+	LOSES_NODE,	  /* it loses power, or may be fenced */
+	LOSES_REDUNDANCY,
+	DAMAGES_DATA,
+};
+
+static const struct fault_type {
+	const char *name;
+	void (*inject)(struct node *node);
+	enum effect effect;
+	unsigned weight;
+} kinds[] = {
+	{"the server crashes", server_crash, KEEPS_REDUNDANCY, 24},
+	{"the power fails", node_power_off, LOSES_NODE, 20},
+	{"the network fails", isolate, LOSES_NODE, 12},
+	{"the network fails briefly", isolate_until_fencing, LOSES_NODE, 2},
+	{"the network and fencing fail", isolate_without_fencing, LOSES_NODE, 4},
+	{"the switch restarts", restart_switch, LOSES_REDUNDANCY, 4},
+	{"all nodes lose power", cut_all_power, LOSES_REDUNDANCY, 3},
+	{"the server hangs", hang_server, LOSES_REDUNDANCY, 4},
+	{"the server's port is blocked", block_port, LOSES_REDUNDANCY, 4},
+	{"the watcher is killed", kill_watcher, LOSES_REDUNDANCY, 2},
+	{"standby", put_in_standby, KEEPS_REDUNDANCY, 5},
+	{"switchover", switch_over, KEEPS_REDUNDANCY, 8},
+	{"restart", restart_instance, KEEPS_REDUNDANCY, 3},
+	{"cleanup", clean_up, KEEPS_REDUNDANCY, 2},
+	{"the CIB is edited", edit_cib, LOSES_REDUNDANCY, 2},
+	{"a write on a replica", write_on_replica, DAMAGES_DATA, 2},
+	{"a backup is restored", restore_backup, DAMAGES_DATA, 2},
+};
+
+static const struct fault_type *find_kind(void (*inject)(struct node *))
+{
+	const struct fault_type *kind = kinds;
+
+	while (kind->inject != inject)
+		kind++;
+	return kind;
+}
+
+static const struct fault_type *choose_kind(const struct faults *faults)
+{
+	unsigned total = 0, lot;
+	size_t i = 0;
+
+	if (faults->series == SERIES_SHORT_SPLIT)
+		return find_kind(isolate_until_fencing);
+	if (faults->series == SERIES_FAILOVERS && !faults->count && faults->planned_count > 2)
+		return find_kind(switch_over);
+	if (faults->series == SERIES_FAILOVERS)
+		return find_kind(faults->count + 1 < faults->planned_count ? server_crash :
+									     node_power_off);
+	for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)
+		total += kinds[k].weight;
+	for (lot = random_below(total); lot >= kinds[i].weight; i++)
+		lot -= kinds[i].weight;
+	return &kinds[i];
+}
+
+static struct node *random_node(void)
+{
+	return &world.nodes[random_below((unsigned)world.setup.node_count)];
+}
+
+/* Returns the node whose step has ended the wait, or NULL. */
+static struct node *await_moment(const struct faults *faults)
+{
+	struct node *node = NULL;
+
+	if (faults->count && faults->series == SERIES_FAILOVERS)
+		node = sim_await_milestone(random_percent(70) ? MILESTONE_STATE_ANNOUNCED :
+								MILESTONE_SERVER_STARTED,
+					   1 + random_below(3), MILESTONE_TIMEOUT_MS);
+	else if (!faults->count || random_percent(15))
+		sim_sleep(random_below(faults->count ? 20000 : 1500));
+	else if (random_percent(20))
+		node = sim_await_milestone(MILESTONE_ANY_CALL, 1 + random_below(500),
+					   MILESTONE_TIMEOUT_MS);
+	else
+		node = sim_await_milestone(
+			MILESTONE_SERVER_STARTED +
+				random_below(MILESTONE_COUNT - MILESTONE_SERVER_STARTED),
+			1 + random_below(2), MILESTONE_TIMEOUT_MS);
+	if (node && random_percent(50))
+		sim_sleep(random_below(random_percent(60) ? 150 : 3000));
+	return node;
+}
+
+/* Commits that are in flight, and a replica that lacks them, are what a fault can lose. */
+static void put_commits_at_risk(void)
+{
+	if (random_percent(35))
+		random_node()->receives_late_until = world.now_ms + random_below(8000);
+	if (random_percent(35))
+		random_node()->applies_late_until = random_end();
+	if (random_percent(10))
+		random_node()->loses_acks_until = world.now_ms + random_below(2000);
+	for (unsigned left = random_below(3); left; left--) {
+		client_commit();
+		sim_sleep(0);
+	}
+}
+
+static bool is_only_node_in_sync(const struct node *node)
+{
+	return world.latest_state.sync_set.count == 1 &&
+	       node_names_has(&world.latest_state.sync_set, node->name);
+}
+
+struct faults faults_plan(void)
+{
+	struct faults faults = {.planned_count = 1 + (int)random_below(FAULTS_MAX),
+				.is_redundancy_lost = world.pace.crashes_leave_doubt};
+
+	if (world.setup.node_count == 3 && random_percent(25)) {
+		faults.series = SERIES_FAILOVERS;
+		faults.planned_count = random_percent(35) ? 2 : 3;
+	} else if (random_percent(10)) {
+		faults.series = SERIES_SHORT_SPLIT;
+		faults.planned_count = 1;
+	}
+	return faults;
+}
+
+void faults_inject_next(struct faults *faults)
+{
+	struct node *node = await_moment(faults);
+	const struct fault_type *kind = choose_kind(faults);
+
+	put_commits_at_risk();
+	if (faults->series != SERIES_ANY || random_percent(50))
+		node = node_named(world.latest_state.primary);
+	else if (!node || random_percent(40))
+		node = random_node();
+	if (!node->powered || (kind->effect == DAMAGES_DATA && faults->has_damaged_data)) {
+		faults->planned_count--;
+		return;
+	}
+	/* One of two primaries that has crashed needs the other's vote. */
+	faults->must_serve_without_lost_node =
+		kind->effect == LOSES_NODE && !faults->is_redundancy_lost &&
+		!is_only_node_in_sync(node) && (!faults->count || world.setup.primary_count == 1) &&
+		(kind->inject == node_power_off || !faults->count);
+	faults->is_redundancy_lost |= kind->effect != KEEPS_REDUNDANCY;
+	faults->has_damaged_data |= kind->effect == DAMAGES_DATA;
+	faults->count++;
+	trace(node, "FAULT: %s", kind->name);
+	kind->inject(node);
+	world.version++;
+	if (random_percent(50))
+		client_commit();
+}
+
+bool faults_have_ended(void)
+{
+	FOR_EACH_NODE(node)
+	{
+		if (!node->powered && !world.holds_nodes_off)
+			return false;
+		if (node->powered && (node->isolated_until || node->port_blocked_until ||
+				      node->server.hangs_until || node->membership.changes_at))
+			return false;
+		FOR_EACH_NODE(target)
+		if (node->powered && node->membership.fencing_ends_at[target->index])
+			return false;
+	}
+	return true;
+}
+
+int faults_lost_node_count(void)
+{
+	int count = 0;
+
+	FOR_EACH_NODE(node)
+	count += !node->powered;
+	return count;
+}
