@@ -2,6 +2,7 @@
 
 #include "mysql/start.h"
 
+#include <errno.h>
 #include <signal.h>
 
 #include "mysql/roles/roles.h"
@@ -118,6 +119,18 @@ int start_defer_if_storage_fails(struct context *ctx, int result)
 	return result;
 }
 
+/*
+ * The query or the lack of memory that has crashed a server may crash it again as soon as it is back. A failed start
+ * would ban the node, so a repair tries again. If that fails, a monitor does, which bans nothing.
+ */
+static bool server_has_crashed_again(const struct context *ctx, int error)
+{
+	const bool has_died = error == -ECONNRESET ||
+			      ((ctx->sql || error == -ECONNREFUSED) && !process_find(ctx->config));
+
+	return has_died && context_is_action(ctx, "start") && ctx->datadir_state.repl.epoch;
+}
+
 int start_handle_failure(struct context *ctx, int error, pid_t previous_server)
 {
 	const bool member_lost_login = ctx->login == LOGIN_DENIED && ctx->datadir_state.repl.epoch;
@@ -126,6 +139,11 @@ int start_handle_failure(struct context *ctx, int error, pid_t previous_server)
 		return error;
 	if (member_lost_login && process_find(ctx->config) != previous_server)
 		return defer_until_login(ctx);
+	if (server_has_crashed_again(ctx, error)) {
+		context_log_and_clear_fault(ctx, LOG_WARNING);
+		start_watcher(ctx);
+		return recovery_kill_and_defer_start(ctx);
+	}
 	return start_defer_if_storage_fails(ctx, error);
 }
 

@@ -726,6 +726,18 @@ static bool process_sends_greeting(const struct mysql_config *c)
 	       recv(fd, &byte, 1, 0) == 1;
 }
 
+static int process_explain_exit(const struct launched_server *launch, struct fault *fault)
+{
+	int status = 0;
+
+	(void)waitpid(launch->pid, &status, 0);
+	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
+		return fault_set(
+			fault, FAULT_GENERIC, -ECONNRESET,
+			"the server was killed during startup, possibly for lack of memory");
+	return error_log_explain_exit(launch->log_fd, launch->log_size_at_start, fault);
+}
+
 /* Waits until the server is ready or has exited. Returns -EINPROGRESS at the deadline. */
 static int process_await_ready(const struct mysql_config *c, struct launched_server *launch,
 			       const struct deadline *deadline, struct fault *fault)
@@ -743,11 +755,8 @@ static int process_await_ready(const struct mysql_config *c, struct launched_ser
 		if (ready == 0 ? !launch->uses_sd_notify && process_sends_greeting(c) :
 				 polled[0].revents && process_received_sd_ready(launch))
 			return 0;
-		if (polled[1].revents) {
-			(void)waitpid(launch->pid, NULL, 0);
-			return error_log_explain_exit(launch->log_fd, launch->log_size_at_start,
-						      fault);
-		}
+		if (polled[1].revents)
+			return process_explain_exit(launch, fault);
 	}
 	return -EINPROGRESS;
 }

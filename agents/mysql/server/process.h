@@ -74,7 +74,8 @@ struct server_start_options {
 
 /*
  * Starts the server read-only, without replication. Returns when it is ready, when it exits (the
- * fault quotes its log), or at the deadline, which kills it. Under systemd, it gets a scope of its own.
+ * fault quotes its log), or at the deadline, which kills it. Returns -ECONNRESET if something else has killed it.
+ * Under systemd, it gets a scope of its own.
  *
  * The server's user executes it, because SELinux does not let the server change its user. Root does
  * so only for a configuration that would not work otherwise.
