@@ -53,32 +53,25 @@ static void store_authority(void *authority)
 static void request_admission(void *unused)
 {
 	struct node *node = this_node();
-	struct context ctx;
-	struct call call;
+	const struct node *other = other_node(node);
+	const struct context *ctx = watcher_poll();
+	struct dual_facts facts = dual_primary_facts(ctx);
+	enum dual_step step;
 
-	if (!watcher_poll(&ctx, &call)) {
-		struct dual_facts facts = dual_primary_facts(&ctx);
-		const struct node *other = other_node(node);
-		enum dual_step step;
-
-		facts.is_primary &=
-			!(node_is_member(node, other) && other->server.writable &&
-			  !node_names_has(&other->attributes.announced.sync_set, node->name));
-		facts.handover = hand_over(node);
-		step = dual_transition(DUAL_ON_ADDRESS, &facts).step;
-		world.address_is_admitted = step == DUAL_STEP_ADMIT;
-		if (step == DUAL_STEP_RUN_MONITOR)
-			node->watcher.refreshed_at = 0;
-	}
-	context_close(&ctx);
-	agent_call_release(&call);
+	facts.is_primary &= !(node_is_member(node, other) && other->server.writable &&
+			      !node_names_has(&other->attributes.announced.sync_set, node->name));
+	facts.handover = hand_over(node);
+	step = dual_transition(DUAL_ON_ADDRESS, &facts).step;
+	world.address_is_admitted = step == DUAL_STEP_ADMIT;
+	if (step == DUAL_STEP_RUN_MONITOR)
+		node->watcher.refreshed_at = 0;
 }
 
 static void admit_if_possible(struct node *node)
 {
 	struct node *other = other_node(node);
 
-	if (node->watcher.running)
+	if (node->watcher.running && server_answers(node))
 		sim_visit(node, request_admission, NULL);
 	if (!world.address_is_admitted)
 		return;

@@ -11,7 +11,7 @@
 #include "world.h"
 
 #define MONITOR_INTERVAL_MS 10000
-#define FAILURE_TIMEOUT_MS 600000 /* a hard error of a start bans the node for that long */
+#define FAILURE_TIMEOUT_MS 600000 /* a failed start bans the node for that long */
 
 struct step {
 	const char *action; /* NULL if there is nothing to do */
@@ -57,7 +57,7 @@ static void run_action(const struct task *task)
 		instance->role = strcmp(task->action, "promote") ? INSTANCE_UNPROMOTED :
 								   INSTANCE_PROMOTED;
 		instance->failed |= code != OCF_SUCCESS;
-		if (code > OCF_ERR_GENERIC && !strcmp(task->action, "start"))
+		if (code && !strcmp(task->action, "start"))
 			instance->banned_until = world.now_ms + FAILURE_TIMEOUT_MS;
 	}
 }

@@ -65,6 +65,7 @@ int untrusted_dir_replace_file(int dir, const char *name, const void *bytes, siz
 	if (!sim_call(1)->powered || !content)
 		return -EIO;
 	file_store(directory_of(dir), name, content);
+	this_node()->files_are_unchanged = false;
 	return 0;
 }
 
@@ -74,6 +75,7 @@ int untrusted_dir_remove_entry(int dir, const char *name)
 
 	if (file)
 		*file->name = '\0';
+	this_node()->files_are_unchanged = false;
 	return 0;
 }
 
@@ -106,6 +108,18 @@ bool disk_is_full(const char *directory, unsigned long long bytes)
 
 /* The run record and the locks ----------------------------------------------------------------- */
 
+/* A record has few keys, and hashing them would take a sixth of the simulation's time. */
+const char *record_get(const struct record *record, const char *key)
+{
+	for (size_t i = 0; i < record->count; i++) {
+		const char *stored = record->entries[i].key;
+
+		if (stored[0] == key[0] && stored[1] == key[1] && !strcmp(stored, key))
+			return record->entries[i].value;
+	}
+	return NULL;
+}
+
 int record_load(struct record *record, const char *path)
 {
 	const char *text = this_node()->run_record;
@@ -123,12 +137,14 @@ int record_save(const struct record *record, const char *path)
 	if (record_format_kv(record, &text) || text.length >= sizeof(node->run_record))
 		abort();
 	memcpy(node->run_record, text.data, text.length + 1);
+	node->files_are_unchanged = false;
 	return 0;
 }
 
 void file_remove(const char *path)
 {
 	*this_node()->run_record = '\0';
+	this_node()->files_are_unchanged = false;
 }
 
 int lockfile_take(const char *path, const struct deadline *deadline, int *ret_fd)

@@ -89,6 +89,8 @@ static void start_cluster(size_t setup)
 	sim_restart_timers();
 	if (!await(is_healthy_and_idle))
 		violation("a new cluster does not become healthy");
+	FOR_EACH_NODE(node)
+	node->files_are_unchanged = false;
 	started[setup] = world;
 }
 

@@ -72,6 +72,7 @@ static void boot(struct node *node)
 	file_store(node->statedir, "boot_id", boot_id);
 	node->powered = true;
 	*node->run_record = '\0';
+	node->files_are_unchanged = false;
 	node->instance =
 		(struct instance){.score = INT_MIN, .standby_until = node->instance.standby_until};
 	node->membership = (struct membership){.members = 1U << node->index};
@@ -152,8 +153,13 @@ static void detect_change(struct node *node)
 		view->changes_at = world.now_ms + (view->members & ~reachable ?
 							   world.pace.failure_detection :
 							   1 + (int)random_below(JOIN_MAX_MS));
-	if (sim_timer_is_due(view->changes_at))
-		form_ring(reachable);
+	if (!sim_timer_is_due(view->changes_at))
+		return;
+	form_ring(reachable);
+	/* The agent sees only its own node's request, so the two nodes must not meet again before both have made one. */
+	FOR_EACH_NODE(other)
+	if (world.setup.node_count == 2 && view->quorate && node_is_unclean(node, other))
+		membership_request_fencing(node, other);
 }
 
 bool membership_await_stable(const struct deadline *deadline)

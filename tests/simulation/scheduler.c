@@ -319,11 +319,12 @@ int __wrap_poll(struct pollfd *fds, nfds_t count, int ms);
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
 {
-	long long ms;
+	long long ms = world.now_ms;
 
-	if (current->node == &lost_node)
+	if (this_node() == &lost_node) {
 		current->clock_offset_ms += KILLED_CLOCK_STEP_MS;
-	ms = world.now_ms + current->clock_offset_ms;
+		ms += current->clock_offset_ms;
+	}
 	*now = (struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * NS_PER_MS};
 	return 0;
 }

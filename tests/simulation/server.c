@@ -85,7 +85,7 @@ int process_start(const struct mysql_config *config, const struct server_start_o
 	sim_milestone(MILESTONE_SERVER_STARTED);
 	return this_node()->server.pid == pid ?
 		       0 :
-		       fault_set(fault, FAULT_GENERIC, -ECHILD, "the server has exited");
+		       fault_set(fault, FAULT_GENERIC, -ECONNRESET, "the server was killed");
 }
 
 int process_stop(const struct mysql_config *config, bool kill, const struct deadline *deadline,

@@ -18,23 +18,36 @@
 #define REFRESH_INTERVAL_MS 10000
 #define COPY_MAX_MS 8000
 
-static void connect_without_delay(void *ctx)
+/* Most of a history's time would be spent on parsing the same files, so the context is kept until one changes. */
+struct context *watcher_poll(void)
 {
-	if (context_connect_read_status(ctx, this_node()->server.pid))
-		sql_close(&((struct context *)ctx)->sql);
-}
+	static struct context contexts[NODES_MAX];
+	static struct call calls[NODES_MAX];
+	struct node *node = this_node();
+	struct context *ctx = &contexts[node->index];
+	struct call *call = &calls[node->index];
 
-int watcher_poll(struct context *ctx, struct call *call)
-{
-	agent_call_init(call, "daemon", JOB_TIMEOUT_MS);
-	(void)context_open(ctx, call, &world.config);
-	sim_visit(this_node(), connect_without_delay, ctx);
-	return ctx->sql ? 0 : -ECONNREFUSED;
+	if (!node->files_are_unchanged) {
+		if (ctx->call) {
+			context_close(ctx);
+			agent_call_release(call);
+		}
+		agent_call_init(call, "daemon", JOB_TIMEOUT_MS);
+		(void)context_open(ctx, call, &world.config);
+		node->files_are_unchanged = true;
+	}
+	ctx->deadline = deadline_in(JOB_TIMEOUT_MS);
+	if ((!ctx->sql || sql_server_pid(ctx->sql) != node->server.pid) &&
+	    context_connect(ctx, node->server.pid))
+		status_release(&ctx->status);
+	else if (context_read_server_status(ctx))
+		sql_close(&ctx->sql);
+	return ctx;
 }
 
 void watcher_stop(struct node *node)
 {
-	for (enum process_kind kind = PROCESS_WATCHER_TICK; kind < PROCESS_KIND_COUNT; kind++)
+	for (enum process_kind kind = PROCESS_WATCHER_JOB; kind < PROCESS_KIND_COUNT; kind++)
 		process_kill(node, kind);
 	node->watcher.running = node->watcher.has_stopped_writes = false;
 	node->watcher.copy_requested = node->watcher.copy_awaits_install = false;
@@ -186,6 +199,7 @@ int staging_install(struct call *call, const struct mysql_config *config)
 		return 0;
 	trace(node, "installs its full copy");
 	node->datadir = node->watcher.copy;
+	node->files_are_unchanged = false;
 	node->watcher.has_complete_copy = false;
 	return 1;
 }
@@ -243,31 +257,26 @@ static bool later_epoch_is_reported(const struct node *viewer, long long epoch)
 	return false;
 }
 
-static void run_poll(const struct task *task)
+static void poll_server(void *unused)
 {
 	struct node *node = this_node();
 	struct watcher_state *watcher = &node->watcher;
-	struct context ctx;
-	struct call call;
+	struct context *ctx = watcher_poll();
+	const struct server_status *status = &ctx->status;
+	const long long replicas = (long long)ctx->repl.sync_set.count - 1;
 
-	if (!watcher_poll(&ctx, &call)) {
-		const long long replicas = (long long)ctx.repl.sync_set.count - 1;
-
-		watcher->epoch = ctx.datadir_state.repl.epoch;
-		watcher->needs_urgent_refresh = !ctx.status.read_only &&
-						(ctx.status.commits_awaiting_ack ||
-						 ctx.status.semisync_clients != replicas ||
-						 (replicas && !ctx.status.semisync_source));
-		enforce_write_fence(node, later_epoch_is_reported(node, watcher->epoch) ||
-						  (ctx.repl.epoch > watcher->epoch &&
-						   context_remote_primary(&ctx)));
-		if (watcher->copy_requested && !watcher->has_complete_copy &&
-		    world.now_ms >= watcher->copy_ready_at)
-			receive_copy(node, &ctx);
-		watermark_raise_required_gtids(&ctx);
-	}
-	context_close(&ctx);
-	agent_call_release(&call);
+	watcher->epoch = ctx->datadir_state.repl.epoch;
+	watcher->needs_urgent_refresh = !status->read_only &&
+					(status->commits_awaiting_ack ||
+					 status->semisync_clients != replicas ||
+					 (replicas && !status->semisync_source));
+	enforce_write_fence(node, later_epoch_is_reported(node, watcher->epoch) ||
+					  (ctx->repl.epoch > watcher->epoch &&
+					   context_remote_primary(ctx)));
+	if (watcher->copy_requested && !watcher->has_complete_copy &&
+	    world.now_ms >= watcher->copy_ready_at)
+		receive_copy(node, ctx);
+	watermark_raise_required_gtids(ctx);
 }
 
 static void report_failure(struct node *node, const char *why)
@@ -313,7 +322,7 @@ static void tick(struct node *node)
 	const uint64_t poll_inputs = hash_update(inputs, positions, sizeof(positions));
 
 	if (poll_inputs != watcher->inputs_at_poll || watcher->copy_requested)
-		(void)process_spawn(node, PROCESS_WATCHER_TICK, &(struct task){.run = run_poll});
+		sim_visit(node, poll_server, NULL);
 	watcher->inputs_at_poll = poll_inputs;
 	refresh_if_due(node, inputs);
 }

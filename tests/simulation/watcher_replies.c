@@ -116,34 +116,31 @@ static void build_report(void *result)
 {
 	const struct node *node = this_node();
 	struct peer_report *report = result;
-	struct context ctx;
-	struct call call;
-	const bool answers = !watcher_poll(&ctx, &call);
+	const struct context *ctx = watcher_poll();
 	const bool verifies = process_is_running(node, PROCESS_REPAIR) &&
-			      doubt_prevents_vote(&ctx.doubt) && doubt_comparison(&ctx.doubt);
+			      doubt_prevents_vote(&ctx->doubt) && doubt_comparison(&ctx->doubt);
 
 	*report = (struct peer_report){
-		.vote = {.epoch = ctx.datadir_state.repl.epoch,
-			 .may_lack_commits = ctx.datadir_state.may_lack_commits},
+		.vote = {.epoch = ctx->datadir_state.repl.epoch,
+			 .may_lack_commits = ctx->datadir_state.may_lack_commits},
 		.awaits_full_copy = (node->watcher.copy_requested ||
 				     node->watcher.copy_awaits_install || verifies) &&
-				    !ctx.status.semisync_replica,
-		.sync_set = ctx.repl.sync_set};
+				    !(ctx->sql && ctx->status.semisync_replica),
+		.sync_set = ctx->repl.sync_set};
 	memcpy(report->vote.node, node->name, sizeof(node->name));
-	if (answers) {
-		report->state = classify(&ctx.status);
-		report->may_vote = ctx.status.may_vote && eligibility_may_vote(&ctx);
+	if (ctx->sql) {
+		report->state = classify(&ctx->status);
+		report->may_vote = ctx->status.may_vote && eligibility_may_vote(ctx);
 		report->vote.position_final = report->may_vote &&
 					      server_state_may_vote(report->state);
-		report->obstacle = promotion_obstacle(&ctx);
-		report->errant_count = eligibility_errant_count(&ctx);
-		report->semisync_role = ctx.status.semisync_source ? SEMISYNC_SOURCE : SEMISYNC_OFF;
-		(void)gtid_copy(&report->vote.received_gtids, &ctx.status.received_gtids);
+		report->obstacle = promotion_obstacle(ctx);
+		report->errant_count = eligibility_errant_count(ctx);
+		report->semisync_role = ctx->status.semisync_source ? SEMISYNC_SOURCE :
+								      SEMISYNC_OFF;
+		(void)gtid_copy(&report->vote.received_gtids, &ctx->status.received_gtids);
 	} else if (server_can_connect(node, node)) { /* it hangs */
 		report->state = node->server.writable ? STATE_PRIMARY : STATE_REPLICATING;
 	}
-	context_close(&ctx);
-	agent_call_release(&call);
 }
 
 /* Corosync delivers nothing during a split that it has not detected yet. */
@@ -203,13 +200,20 @@ static void add_cluster_state(const struct context *ctx, struct server_status *s
 	status->watcher_config_hash = config_replication_hash(ctx->call, ctx->config);
 }
 
+static void report_status(void *result)
+{
+	struct server_status *status = result;
+	struct context *ctx = watcher_poll();
+
+	status_release(status);
+	*status = ctx->status;
+	ctx->status = (struct server_status){.lag_s = 0};
+	add_cluster_state(ctx, status);
+}
+
 int watcher_client_query_server(struct call *call, const struct deadline *deadline, pid_t server,
 				struct server_status *status)
 {
-	struct context ctx;
-	struct call own_call;
-	int r;
-
 	if (!sim_call(2)->watcher.running)
 		return -ESRCH;
 	while (this_node()->server.hangs_until > world.now_ms)
@@ -217,14 +221,8 @@ int watcher_client_query_server(struct call *call, const struct deadline *deadli
 			return fault_set(&call->fault, FAULT_TIMEOUT, -ETIMEDOUT, "no answer");
 	if (this_node()->server.pid != server)
 		return -ESRCH;
-	r = watcher_poll(&ctx, &own_call);
-	if (!r) {
-		status_release(status);
-		*status = ctx.status;
-		ctx.status = (struct server_status){.lag_s = 0};
-		add_cluster_state(&ctx, status);
-	}
-	context_close(&ctx);
-	agent_call_release(&own_call);
-	return r ? fault_set(&call->fault, FAULT_GENERIC, r, "cannot connect") : 0;
+	if (!server_answers(this_node()))
+		return fault_set(&call->fault, FAULT_GENERIC, -ECONNREFUSED, "cannot connect");
+	sim_visit(this_node(), report_status, status);
+	return 0;
 }

@@ -159,6 +159,7 @@ struct node {
 
 	struct server server;
 	char run_record[2048];
+	bool files_are_unchanged; /* since watcher_poll() has read them */
 	struct process *lock_holder;
 	struct watcher_state watcher;
 	struct instance instance;
@@ -246,7 +247,6 @@ void trace_line(const struct node *node, const char *format, ...) PRINTF_LIKE(2,
 enum process_kind {
 	PROCESS_ACTION, /* of Pacemaker's executor */
 	PROCESS_CONTROLLER,
-	PROCESS_WATCHER_TICK,
 	PROCESS_WATCHER_JOB,
 	PROCESS_REFRESH,
 	PROCESS_REPAIR,
@@ -365,8 +365,8 @@ void watcher_stop(struct node *node);
 int watcher_start_recovery(struct node *node);
 int watcher_start_repair(struct node *node);
 
-/* Opens a context, and reads the local server's status without delay. Returns 0 or -errno. */
-int watcher_poll(struct context *ctx, struct call *call);
+/* Call it from sim_visit(). Returns the watcher's context, whose `sql` is NULL unless the server has answered. */
+struct context *watcher_poll(void);
 
 /* The invariants (invariants.c) ---------------------------------------------------------------- */
 
