@@ -42,6 +42,7 @@ int watcher_client_request(const struct call *call, const struct deadline *deadl
 bool watcher_client_query_bool(const struct call *call, const char *query);
 #define QUERY_RECOVERY_RUNNING "recovering" /* restarts or repairs the server, or stops writes */
 #define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_recently_failed_as_primary() */
+#define QUERY_WRITE_FENCE_UNRECORDED "fence-unrecorded" /* an action holds the run record's lock */
 #define QUERY_NODE_QUORATE "quorum"
 #define QUERY_ADDRESS_WAITING "address-waiting" /* a shared address is withheld on this node */
 

@@ -21,9 +21,16 @@ bool replica_catch_up_pending(const struct context *ctx)
 	return replica_replay_pending(ctx) || run_record_get(ctx->call, catch_up_position);
 }
 
+const char *replica_reachable_target(const struct context *ctx)
+{
+	if (!replica_replay_pending(ctx) && !ctx->status.receiving)
+		return NULL;
+	return run_record_get(ctx->call, catch_up_position);
+}
+
 long long replica_unapplied_count(const struct context *ctx)
 {
-	const char *target = run_record_get(ctx->call, catch_up_position);
+	const char *target = replica_reachable_target(ctx);
 	const struct server_status *status = &ctx->status;
 	AUTO_GTID struct gtid_set rest = GTID_SET_INIT(status->executed_gtids.flavour);
 

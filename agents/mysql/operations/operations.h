@@ -143,6 +143,12 @@ bool replica_replay_pending(const struct context *ctx);
 /* Returns whether an earlier action has left the applier working on the relay log. No I/O. */
 bool replica_catch_up_pending(const struct context *ctx);
 
+/*
+ * Returns the recorded position at which a replay or a fetch ends, which the server does not show. Returns NULL
+ * if there is none, or if the fetch was abandoned.
+ */
+const char *replica_reachable_target(const struct context *ctx);
+
 /* Returns the number of transactions that are left to apply; 1 if that is unknown. No I/O. */
 long long replica_unapplied_count(const struct context *ctx);
 

@@ -84,8 +84,11 @@ bool dual_sync_set_peer_lacks_rejoin_position(const struct context *ctx,
 {
 	AUTO_GTID struct gtid_set position = GTID_SET_INIT(theirs->executed_gtids.flavour);
 
-	/* A takeover ends only while the other node is outside the in-sync set, and that node waits for its end. */
-	return peer_is_returning(ctx) &&
-	       (ctx->status.has_source || !read_rejoin_position(ctx, &position) ||
-		!gtid_contains(&theirs->executed_gtids, &position));
+	/*
+	 * A takeover ends only while the other node is outside the in-sync set, and that node waits for its end.
+	 * While its own commits still wait for an acknowledgement, a crash can cut them off its position.
+	 */
+	return peer_is_returning(ctx) && (ctx->status.has_source || theirs->semisync_source ||
+					  !read_rejoin_position(ctx, &position) ||
+					  !gtid_contains(&theirs->executed_gtids, &position));
 }

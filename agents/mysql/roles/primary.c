@@ -368,6 +368,13 @@ static bool lost_peer_may_take_over(const struct context *ctx, const struct sync
 	return context_node_is_unclean(ctx, peer);
 }
 
+/* A node that has just been without quorum may be fenced, although it is a member again. */
+static bool was_write_fenced(const struct context *ctx)
+{
+	return run_record_get(ctx->call, write_fenced) ||
+	       watcher_client_query_bool(ctx->call, QUERY_WRITE_FENCE_UNRECORDED);
+}
+
 /*
  * Renews the facts for sync_plan_may_skip_acks(). A split can stall commits before Corosync has detected it. A
  * replica that left the in-sync set for that reason could not take over if this node were fenced.
@@ -379,9 +386,7 @@ static int primary_confirm_membership(struct context *ctx, struct sync_set_facts
 
 	pacemaker_await_stable_membership(&ctx->deadline);
 	r = primary_observe_membership(ctx, facts);
-	/* A node that has just been without quorum may be fenced, although it is a member again. */
-	facts->fencing_is_pending = !r && (run_record_get(ctx->call, write_fenced) ||
-					   must_await_fencing(ctx) ||
+	facts->fencing_is_pending = !r && (was_write_fenced(ctx) || must_await_fencing(ctx) ||
 					   lost_peer_may_take_over(ctx, facts, &earlier_members));
 	return r;
 }
@@ -482,9 +487,10 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 		context_log(
 			ctx, LOG_WARNING,
 			"restoring the replication state in the CIB: its cluster option was rolled back, edited or deleted");
-	if (!facts.commit_acks_stalled)
-		primary_read_watcher_reports(ctx, &facts);
+	/* In this order, a node that returns meanwhile is either still unclean or already reports. */
 	r = primary_observe_membership(ctx, &facts);
+	if (!r && !facts.commit_acks_stalled)
+		primary_read_watcher_reports(ctx, &facts);
 	if (!r)
 		r = update_sync_set_once(ctx, facts, timeout_ms);
 	if (r > 0)

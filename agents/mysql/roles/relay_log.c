@@ -84,14 +84,14 @@ static int divergence_as_error(int result)
 
 static int catch_up_or_diverge(struct context *ctx)
 {
-	const char *target = run_record_get(ctx->call, catch_up_position);
 	AUTO_GTID struct gtid_set wanted = GTID_SET_INIT(ctx->dialect->flavour);
+	const char *target;
 	int r = replica_restore_durability(ctx);
 
 	if (r)
 		return r;
-	/* During a replay or a fetch, the server does not show where its work ends. */
-	if (target && (replica_replay_pending(ctx) || ctx->status.receiving))
+	target = replica_reachable_target(ctx);
+	if (target)
 		r = gtid_parse(&wanted, target);
 	if (r || gtid_merge(&wanted, &ctx->status.received_gtids))
 		return context_fail(ctx, DIVERGED_RELAY_LOG,
