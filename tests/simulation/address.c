@@ -110,9 +110,9 @@ void address_advance(void)
 	if (world.address_node != NO_NODE && has_released_address(&world.nodes[world.address_node]))
 		address_move(NO_NODE);
 	FOR_EACH_NODE(node)
-	if (world.address_node == NO_NODE && node->powered && is_promoted(node) &&
-	    !node_is_unclean(node, other_node(node)))
-		address_move(node->index);
+		if (world.address_node == NO_NODE && node->powered && is_promoted(node) &&
+		    !node_is_unclean(node, other_node(node)))
+			address_move(node->index);
 	if (world.address_node == NO_NODE || world.address_is_admitted ||
 	    !sim_timer_is_due(world.address_asks_at))
 		return;

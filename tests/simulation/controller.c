@@ -66,18 +66,18 @@ static void run_action(const struct task *task)
 static bool await_executors(unsigned nodes, unsigned ring)
 {
 	FOR_EACH_NODE(node)
-	while (nodes & BIT(node->index) && node_is_member(this_node(), node) &&
-	       (process_is_running(node, PROCESS_ACTION) || !nodes_are_linked(this_node(), node)))
-		if (!sim_await_change(NEVER))
-			return false;
+		while (nodes & BIT(node->index) && node_is_member(this_node(), node) &&
+		       (process_is_running(node, PROCESS_ACTION) ||
+			!nodes_are_linked(this_node(), node)))
+			if (!sim_await_change(NEVER))
+				return false;
 	return this_node()->powered && this_node()->membership.ring == ring;
 }
 
 static bool execute_on(unsigned nodes, const struct task *task, unsigned ring)
 {
 	(void)sim_call(20);
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		const bool is_lost = !strcmp(task->action, "notify") &&
 				     random_percent(world.pace.lost_notification_percent);
 
@@ -103,8 +103,8 @@ static unsigned nodes_in_role(const struct node *controller, enum instance_role 
 	unsigned set = 0;
 
 	FOR_EACH_NODE(node)
-	if (known_role(controller, node) == role)
-		set |= 1U << node->index;
+		if (known_role(controller, node) == role)
+			set |= 1U << node->index;
 	return set;
 }
 
@@ -123,8 +123,7 @@ static unsigned choose_primaries(const struct node *controller)
 	for (int i = 0; i < world.setup.primary_count; i++) {
 		int best = NO_NODE, best_rank = -1;
 
-		FOR_EACH_NODE(node)
-		{
+		FOR_EACH_NODE(node) {
 			const struct instance *instance = &node->instance;
 			int rank;
 
@@ -148,9 +147,10 @@ static unsigned choose_primaries(const struct node *controller)
 static bool awaits_fencing(const struct node *controller)
 {
 	FOR_EACH_NODE(node)
-	FOR_EACH_NODE(target)
-	if (node_is_member(controller, node) && node->membership.fencing_ends_at[target->index])
-		return true;
+		FOR_EACH_NODE(target)
+			if (node_is_member(controller, node) &&
+			    node->membership.fencing_ends_at[target->index])
+				return true;
 	return false;
 }
 
@@ -161,8 +161,7 @@ static struct step plan_step(const struct node *controller)
 	const unsigned chosen = choose_primaries(controller);
 	unsigned unclean = 0, allowed = 0;
 
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		unclean |= (unsigned)node_is_unclean(controller, node) << node->index;
 		allowed |= (unsigned)may_run(controller, node) << node->index;
 	}
@@ -195,9 +194,10 @@ static void list_nodes(struct meta_attribute *meta, const char *name, unsigned n
 	meta->name = name;
 	*meta->value = '\0';
 	FOR_EACH_NODE(node)
-	if (nodes & BIT(node->index))
-		length += (size_t)snprintf(meta->value + length, sizeof(meta->value) - length,
-					   "%s%s", length ? " " : "", node->name);
+		if (nodes & BIT(node->index))
+			length += (size_t)snprintf(meta->value + length,
+						   sizeof(meta->value) - length, "%s%s",
+						   length ? " " : "", node->name);
 }
 
 static struct task describe_step(struct step step)
@@ -238,11 +238,12 @@ static bool notify(struct task task, const char *type, unsigned ring)
 static void record_implied_action(struct step step)
 {
 	FOR_EACH_NODE(viewer)
-	FOR_EACH_NODE(node)
-	if (step.nodes & BIT(node->index) && node_is_member(this_node(), viewer) &&
-	    !node_is_member(viewer, node))
-		viewer->membership.last_role[node->index] =
-			strcmp(step.action, "demote") ? INSTANCE_UNKNOWN : INSTANCE_UNPROMOTED;
+		FOR_EACH_NODE(node)
+			if (step.nodes & BIT(node->index) && node_is_member(this_node(), viewer) &&
+			    !node_is_member(viewer, node))
+				viewer->membership.last_role[node->index] =
+					strcmp(step.action, "demote") ? INSTANCE_UNKNOWN :
+									INSTANCE_UNPROMOTED;
 }
 
 static void change_roles(struct step step, unsigned ring)
@@ -280,8 +281,8 @@ static void run_transition(const struct task *unused)
 		const unsigned lost = step.nodes & nodes_in_role(controller, INSTANCE_PROMOTED);
 
 		FOR_EACH_NODE(node)
-		if (step.nodes & BIT(node->index))
-			membership_request_fencing(controller, node);
+			if (step.nodes & BIT(node->index))
+				membership_request_fencing(controller, node);
 		if (lost)
 			(void)notify(describe_step((struct step){"demote", lost}), "pre", ring);
 	} else {
@@ -300,8 +301,8 @@ static void expire_constraint(long long *until)
 static bool transition_is_running(const struct node *viewer)
 {
 	FOR_EACH_NODE(node)
-	if (node_is_member(viewer, node) && process_is_running(node, PROCESS_CONTROLLER))
-		return true;
+		if (node_is_member(viewer, node) && process_is_running(node, PROCESS_CONTROLLER))
+			return true;
 	return false;
 }
 
@@ -310,8 +311,7 @@ void controller_advance(void)
 	static const struct task monitor = {.run = run_action, .action = "monitor"};
 	static const struct task transition = {.run = run_transition};
 
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		struct instance *instance = &node->instance;
 
 		if (!node->powered)

@@ -27,7 +27,7 @@ static void kill_watcher(struct node *node)
 static void cut_all_power(struct node *unused)
 {
 	FOR_EACH_NODE(node)
-	node_power_off(node);
+		node_power_off(node);
 }
 
 static void isolate(struct node *node)
@@ -47,12 +47,22 @@ static void isolate_without_fencing(struct node *node)
 	world.fencing_fails_until = random_end() + 10000;
 }
 
+static void end_isolation_and_delay_others(struct node *unused)
+{
+	FOR_EACH_NODE(node) {
+		if (node->isolated_until)
+			node->isolated_until = world.now_ms + 1;
+		else
+			node->receives_late_until = world.now_ms + random_below(8000);
+	}
+}
+
 static void restart_switch(struct node *unused)
 {
 	const long long end = random_end();
 
 	FOR_EACH_NODE(node)
-	node->isolated_until = random_percent(50) ? end : end + random_below(10000);
+		node->isolated_until = random_percent(50) ? end : end + random_below(10000);
 }
 
 static void block_port(struct node *node)
@@ -90,12 +100,12 @@ static void edit_cib(struct node *editor)
 	option.value.epoch += (int)random_below(3) - 1;
 	option.value.ack_nodes.count = 0;
 	FOR_EACH_NODE(node)
-	if (random_percent(70) || !strcmp(node->name, option.value.primary))
-		(void)node_names_add(&option.value.ack_nodes, node->name);
+		if (random_percent(70) || !strcmp(node->name, option.value.primary))
+			(void)node_names_add(&option.value.ack_nodes, node->name);
 	option.value.sync_set = option.value.ack_nodes;
 	FOR_EACH_NODE(node)
-	if (node_is_member(editor, node))
-		node->option = option;
+		if (node_is_member(editor, node))
+			node->option = option;
 }
 
 static bool is_replica(const struct node *node)
@@ -143,6 +153,7 @@ static const struct fault_type {
 	{"the network fails", isolate, LOSES_NODE, 12},
 	{"the network fails briefly", isolate_until_fencing, LOSES_NODE, 2},
 	{"the network and fencing fail", isolate_without_fencing, LOSES_NODE, 4},
+	{"the network returns", end_isolation_and_delay_others, LOSES_REDUNDANCY, 0},
 	{"the switch restarts", restart_switch, LOSES_REDUNDANCY, 4},
 	{"all nodes lose power", cut_all_power, LOSES_REDUNDANCY, 3},
 	{"the server hangs", hang_server, LOSES_REDUNDANCY, 4},
@@ -168,9 +179,13 @@ static const struct fault_type *find_kind(void (*inject)(struct node *))
 
 static const struct fault_type *choose_kind(const struct faults *faults)
 {
+	static void (*const absent_replica[])(struct node *) = {isolate, restart_instance,
+								end_isolation_and_delay_others};
 	unsigned total = 0, lot;
 	size_t i = 0;
 
+	if (faults->series == SERIES_ABSENT_REPLICA)
+		return find_kind(absent_replica[faults->count]);
 	if (faults->series == SERIES_SHORT_SPLIT)
 		return find_kind(isolate_until_fencing);
 	if (faults->series == SERIES_FAILOVERS && !faults->count && faults->planned_count > 2)
@@ -195,7 +210,9 @@ static struct node *await_moment(const struct faults *faults)
 {
 	struct node *node = NULL;
 
-	if (faults->count && faults->series == SERIES_FAILOVERS)
+	if (faults->count && faults->series == SERIES_ABSENT_REPLICA)
+		sim_sleep(random_below(8000));
+	else if (faults->count && faults->series == SERIES_FAILOVERS)
 		node = sim_await_milestone(random_percent(70) ? MILESTONE_STATE_ANNOUNCED :
 								MILESTONE_SERVER_STARTED,
 					   1 + random_below(3), MILESTONE_TIMEOUT_MS);
@@ -240,7 +257,10 @@ struct faults faults_plan(void)
 	struct faults faults = {.planned_count = 1 + (int)random_below(FAULTS_MAX),
 				.is_redundancy_lost = world.pace.crashes_leave_doubt};
 
-	if (world.setup.node_count == 3 && random_percent(25)) {
+	if (world.setup.fencing == FENCING_DISABLED && random_percent(25)) {
+		faults.series = SERIES_ABSENT_REPLICA;
+		faults.planned_count = 3;
+	} else if (world.setup.node_count == 3 && random_percent(25)) {
 		faults.series = SERIES_FAILOVERS;
 		faults.planned_count = random_percent(35) ? 2 : 3;
 	} else if (random_percent(10)) {
@@ -256,7 +276,9 @@ void faults_inject_next(struct faults *faults)
 	const struct fault_type *kind = choose_kind(faults);
 
 	put_commits_at_risk();
-	if (faults->series != SERIES_ANY || random_percent(50))
+	if (faults->series == SERIES_ABSENT_REPLICA && !faults->count)
+		node = random_node();
+	else if (faults->series != SERIES_ANY || random_percent(50))
 		node = node_named(world.latest_state.primary);
 	else if (!node || random_percent(40))
 		node = random_node();
@@ -281,16 +303,15 @@ void faults_inject_next(struct faults *faults)
 
 bool faults_have_ended(void)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		if (!node->powered && !world.holds_nodes_off)
 			return false;
 		if (node->powered && (node->isolated_until || node->port_blocked_until ||
 				      node->server.hangs_until || node->membership.changes_at))
 			return false;
 		FOR_EACH_NODE(target)
-		if (node->powered && node->membership.fencing_ends_at[target->index])
-			return false;
+			if (node->powered && node->membership.fencing_ends_at[target->index])
+				return false;
 	}
 	return true;
 }
@@ -300,6 +321,6 @@ int faults_lost_node_count(void)
 	int count = 0;
 
 	FOR_EACH_NODE(node)
-	count += !node->powered;
+		count += !node->powered;
 	return count;
 }

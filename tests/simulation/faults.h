@@ -9,6 +9,7 @@ enum fault_series {
 	SERIES_ANY,
 	SERIES_FAILOVERS, /* each primary crashes just after a step of the protocol, and the last loses power */
 	SERIES_SHORT_SPLIT, /* the nodes meet again while fencing is pending */
+	SERIES_ABSENT_REPLICA, /* it is not fenced, misses the primary's restart, and returns while the other lags */
 };
 
 struct faults {

@@ -80,8 +80,7 @@ static void start_cluster(size_t setup)
 		.now_ms = START_TIME_MS,
 		.transaction_limit = 3,
 		.address_node = NO_NODE};
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		node->index = (int)(node - world.nodes);
 		node->datadir = (struct datadir){.identity = ++world.next_id, .source = NO_NODE};
 		(void)snprintf(node->name, sizeof(node->name), "n%c", '1' + node->index);
@@ -90,7 +89,7 @@ static void start_cluster(size_t setup)
 	if (!await(is_healthy_and_idle))
 		violation("a new cluster does not become healthy");
 	FOR_EACH_NODE(node)
-	node->files_are_unchanged = false;
+		node->files_are_unchanged = false;
 	started[setup] = world;
 }
 
@@ -174,7 +173,7 @@ const char *history_run(uint64_t seed, bool prints_trace, struct history_counts 
 	world_traces = false;
 	world.holds_nodes_off = true;
 	FOR_EACH_NODE(node)
-	node_power_off(node);
+		node_power_off(node);
 	while (process_any_is_running())
 		sim_sleep(1);
 	return *world.violation ? world.violation : NULL;

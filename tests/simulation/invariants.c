@@ -37,9 +37,9 @@ static const struct repl_state *state_seen_by(const struct node *viewer)
 	const struct repl_state *newest = NULL;
 
 	FOR_EACH_NODE(node)
-	if (node_is_member(viewer, node) && node->attributes.announced.epoch &&
-	    (!newest || repl_state_is_newer(&node->attributes.announced, newest)))
-		newest = &node->attributes.announced;
+		if (node_is_member(viewer, node) && node->attributes.announced.epoch &&
+		    (!newest || repl_state_is_newer(&node->attributes.announced, newest)))
+			newest = &node->attributes.announced;
 	return newest ? newest : &world.latest_state;
 }
 
@@ -47,9 +47,10 @@ static const struct repl_state *state_seen_by(const struct node *viewer)
 static bool voter_has_received(const struct node *primary, int transaction)
 {
 	FOR_EACH_NODE(node)
-	if (node != primary && node_names_has(&state_seen_by(primary)->ack_nodes, node->name) &&
-	    logs_of(node, node->datadir.relay_log.count) & BIT(transaction))
-		return true;
+		if (node != primary &&
+		    node_names_has(&state_seen_by(primary)->ack_nodes, node->name) &&
+		    logs_of(node, node->datadir.relay_log.count) & BIT(transaction))
+			return true;
 	return false;
 }
 
@@ -106,8 +107,8 @@ static bool node_is_healthy(const struct node *node)
 	    world.acknowledged & ~tables_of(node))
 		return false;
 	FOR_EACH_NODE(target)
-	if (node->membership.fencing_ends_at[target->index])
-		return false;
+		if (node->membership.fencing_ends_at[target->index])
+			return false;
 	if (world.setup.primary_count == 2)
 		return server->writable && server->requires_ack && replicates;
 	return server->writable ? server->requires_ack : replicates;
@@ -119,8 +120,7 @@ bool cluster_is_healthy(void)
 
 	if (world.latest_state.sync_set.count != (size_t)world.setup.node_count)
 		return false;
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		if (!node_is_healthy(node))
 			return false;
 		writable += node->server.writable;

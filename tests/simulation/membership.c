@@ -37,8 +37,8 @@ static unsigned reachable_nodes(const struct node *from)
 	unsigned set = 0;
 
 	FOR_EACH_NODE(node)
-	if (nodes_are_linked(from, node))
-		set |= 1U << node->index;
+		if (nodes_are_linked(from, node))
+			set |= 1U << node->index;
 	return set;
 }
 
@@ -96,8 +96,7 @@ static void form_ring(unsigned members)
 	const unsigned ring = ++world.next_id;
 	unsigned fenced = 0;
 
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		if (!(members & BIT(node->index)))
 			continue;
 		if (!newest || node->option.version > newest->version)
@@ -105,14 +104,12 @@ static void form_ring(unsigned members)
 		if (node->membership.quorate)
 			fenced |= node->membership.fenced;
 	}
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		struct membership *view = &node->membership;
 
 		if (!(members & BIT(node->index)))
 			continue;
-		FOR_EACH_NODE(other)
-		{
+		FOR_EACH_NODE(other) {
 			if (members & BIT(other->index))
 				view->last_role[other->index] = INSTANCE_UNKNOWN;
 			else if (node_is_member(node, other))
@@ -134,9 +131,10 @@ static void form_ring(unsigned members)
 static bool ring_is_intact(const struct node *viewer)
 {
 	FOR_EACH_NODE(node)
-	if (node_is_member(viewer, node) &&
-	    (!nodes_are_linked(viewer, node) || node->membership.ring != viewer->membership.ring))
-		return false;
+		if (node_is_member(viewer, node) &&
+		    (!nodes_are_linked(viewer, node) ||
+		     node->membership.ring != viewer->membership.ring))
+			return false;
 	return true;
 }
 
@@ -158,8 +156,8 @@ static void detect_change(struct node *node)
 	form_ring(reachable);
 	/* The agent sees only its own node's request, so the two nodes must not meet again before both have made one. */
 	FOR_EACH_NODE(other)
-	if (world.setup.node_count == 2 && view->quorate && node_is_unclean(node, other))
-		membership_request_fencing(node, other);
+		if (world.setup.node_count == 2 && view->quorate && node_is_unclean(node, other))
+			membership_request_fencing(node, other);
 }
 
 bool membership_await_stable(const struct deadline *deadline)
@@ -201,8 +199,8 @@ static void finish_fencing(struct node *requester, struct node *target)
 	target->boots_at = world.now_ms + BOOT_MIN_MS + random_below(BOOT_SPREAD_MS);
 	form_ring(reachable_nodes(requester));
 	FOR_EACH_NODE(node)
-	if (node_is_member(requester, node))
-		node->membership.fenced |= 1U << target->index;
+		if (node_is_member(requester, node))
+			node->membership.fenced |= 1U << target->index;
 }
 
 enum pacemaker_answer pacemaker_node_is_down(const char *node, const struct deadline *deadline)
@@ -236,8 +234,7 @@ static void expire(long long *until)
 
 void membership_advance(void)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		expire(&node->isolated_until);
 		expire(&node->port_blocked_until);
 		if (!node->powered && !world.holds_nodes_off && sim_timer_is_due(node->boots_at))
@@ -245,8 +242,7 @@ void membership_advance(void)
 		if (!node->powered)
 			continue;
 		detect_change(node);
-		FOR_EACH_NODE(target)
-		{
+		FOR_EACH_NODE(target) {
 			const long long ends_at = node->membership.fencing_ends_at[target->index];
 
 			if (ends_at && sim_timer_is_due(ends_at))

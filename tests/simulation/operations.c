@@ -124,9 +124,9 @@ int source_list_replicas(struct context *ctx, const struct config_node *node, st
 	(void)rows_reset(replicas, 1);
 	(void)rows_add_cell(replicas, "Host", strlen("Host"));
 	FOR_EACH_NODE(replica)
-	if (replica->datadir.source == source->index &&
-	    replica->server.receiver == RECEIVER_CONNECTED)
-		(void)rows_add_cell(replicas, replica->name, strlen(replica->name));
+		if (replica->datadir.source == source->index &&
+		    replica->server.receiver == RECEIVER_CONNECTED)
+			(void)rows_add_cell(replicas, replica->name, strlen(replica->name));
 	return 0;
 }
 

@@ -140,8 +140,7 @@ static bool accepts_client(const struct node *node)
 /* Clients write to any server that lets them. With two primaries, most use the shared address. */
 void client_commit(void)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		const bool has_address = world.address_is_admitted &&
 					 world.address_node == node->index;
 
@@ -304,8 +303,7 @@ static void run_applier(struct node *node)
 
 void replication_advance(void)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		struct server *server = &node->server;
 
 		if (!server->pid || !sim_timer_is_due(MAX(server->ready_at, server->hangs_until)))

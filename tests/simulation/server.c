@@ -285,9 +285,9 @@ void server_read_status(const struct node *node, struct server_status *status)
 					 .acked_commits = server->acked_commits,
 					 .lag_s = STATUS_LAG_UNKNOWN};
 	FOR_EACH_NODE(replica)
-	status->semisync_clients += replica->datadir.source == node->index &&
-				    replica->server.receiver == RECEIVER_CONNECTED &&
-				    replica->server.connection_acknowledges;
+		status->semisync_clients += replica->datadir.source == node->index &&
+					    replica->server.receiver == RECEIVER_CONNECTED &&
+					    replica->server.connection_acknowledges;
 	if (node->datadir.source != NO_NODE)
 		read_channel(node, status);
 	read_positions(node, status);

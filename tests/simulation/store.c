@@ -11,8 +11,7 @@
 static void read_attributes(const struct node *viewer, struct repl_state_copies *copies,
 			    bool stored)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		const struct private_attributes *attributes = &node->attributes;
 
 		if (!node_is_member(viewer, node))
@@ -73,8 +72,7 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 		return fault_set(store->fault, FAULT_TIMEOUT, -ETIMEDOUT, "no confirmation");
 	trace_state(repl);
 	check_announcement(this_node(), repl);
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		if (node_is_member(this_node(), node) && node_names_has(members, node->name)) {
 			node->attributes.announced = *repl;
 			delivered++;
@@ -99,8 +97,8 @@ int repl_store_write_cib_option(const struct repl_store *store, const struct rep
 	memcpy(option.value.primary, repl->primary, sizeof(repl->primary));
 	option.version = this_node()->option.version + 1;
 	FOR_EACH_NODE(node)
-	if (node_is_member(this_node(), node))
-		node->option = option;
+		if (node_is_member(this_node(), node))
+			node->option = option;
 	return 0;
 }
 
@@ -132,8 +130,7 @@ int repl_store_read_impaired(const struct repl_store *store, const struct repl_s
 	const int r = fail_without_power(store);
 
 	ret_nodes->unproven.count = ret_nodes->unfit.count = 0;
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		const struct private_attributes *attributes = &node->attributes;
 
 		if (!node_is_member(this_node(), node) || !attributes->impairment ||
@@ -163,7 +160,7 @@ int query_partition_members(const struct repl_store *store, const struct node_na
 				 "this partition has no quorum");
 	ret_members->count = 0;
 	FOR_EACH_NODE(node)
-	if (node_is_member(this_node(), node))
-		(void)node_names_add(ret_members, node->name);
+		if (node_is_member(this_node(), node))
+			(void)node_names_add(ret_members, node->name);
 	return 0;
 }

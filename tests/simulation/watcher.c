@@ -51,6 +51,7 @@ void watcher_stop(struct node *node)
 		process_kill(node, kind);
 	node->watcher.running = node->watcher.has_stopped_writes = false;
 	node->watcher.copy_requested = node->watcher.copy_awaits_install = false;
+	node->watcher.write_fence_is_unrecorded = false;
 	node->watcher.server_pid = 0;
 }
 
@@ -112,6 +113,18 @@ int watcher_start_repair(struct node *node)
 	return 0;
 }
 
+static void record_write_fence(void *unused)
+{
+	struct call call;
+
+	agent_call_init(&call, "daemon", JOB_TIMEOUT_MS);
+	(void)run_record_store(&call, score, this_node()->instance.score);
+	if (run_record_get(&call, role) == RECORDED_ROLE_ACTIVE)
+		(void)run_record_store(&call, write_fenced, true);
+	this_node()->watcher.write_fence_is_unrecorded = false;
+	agent_call_release(&call);
+}
+
 static void run_write_fence(const struct task *task)
 {
 	struct context ctx;
@@ -119,9 +132,6 @@ static void run_write_fence(const struct task *task)
 	int r;
 
 	agent_call_init(&call, "daemon", world.config.retire_timeout);
-	(void)run_record_store(&call, score, this_node()->instance.score);
-	if (run_record_get(&call, role) == RECORDED_ROLE_ACTIVE)
-		(void)run_record_store(&call, write_fenced, true);
 	(void)context_open(&ctx, &call, &world.config);
 	r = context_connect_read_status(&ctx, this_node()->server.pid);
 	if (!r)
@@ -153,6 +163,7 @@ static void enforce_write_fence(struct node *node, bool is_replaced)
 	trace(node, "the write fence stops writes");
 	process_kill(node, PROCESS_REFRESH);
 	node->instance.score = is_replaced ? SCORE_UNPROMOTABLE : SCORE_LAST_RESORT;
+	node->watcher.write_fence_is_unrecorded = true;
 }
 
 /* Full copies ---------------------------------------------------------------------------------- */
@@ -211,8 +222,7 @@ static uint64_t hash_refresh_inputs(const struct node *viewer)
 {
 	uint64_t hash = HASH_SEED;
 
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		const struct server *s = &node->server;
 		const long long inputs[] = {
 			node->attributes.announced.revision,
@@ -252,8 +262,9 @@ static void refresh_if_due(struct node *node, uint64_t inputs)
 static bool later_epoch_is_reported(const struct node *viewer, long long epoch)
 {
 	FOR_EACH_NODE(node)
-	if (node_is_member(viewer, node) && node->watcher.running && node->watcher.epoch > epoch)
-		return true;
+		if (node_is_member(viewer, node) && node->watcher.running &&
+		    node->watcher.epoch > epoch)
+			return true;
 	return false;
 }
 
@@ -304,6 +315,8 @@ static void observe_events(struct node *node)
 	}
 	if (!node->membership.quorate)
 		enforce_write_fence(node, false);
+	if (watcher->write_fence_is_unrecorded && !node->lock_holder)
+		sim_visit(node, record_write_fence, NULL);
 	if (node->datadir.committed_count == node->datadir.binlog.count ||
 	    server->acked_commits != watcher->acked_commits || !watcher->stalled_since)
 		watcher->stalled_since = world.now_ms;
@@ -329,8 +342,7 @@ static void tick(struct node *node)
 
 void watchers_advance(void)
 {
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		struct watcher_state *watcher = &node->watcher;
 
 		if (!watcher->running)

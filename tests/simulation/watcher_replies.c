@@ -62,6 +62,8 @@ bool watcher_client_query_bool(const struct call *call, const char *query)
 	if (!strcmp(query, QUERY_RECOVERY_RUNNING))
 		return process_is_running(node, PROCESS_WATCHER_JOB) ||
 		       process_is_running(node, PROCESS_REPAIR);
+	if (!strcmp(query, QUERY_WRITE_FENCE_UNRECORDED))
+		return node->watcher.write_fence_is_unrecorded;
 	if (!strcmp(query, QUERY_ADDRESS_WAITING))
 		return world.address_node == node->index && !world.address_is_admitted;
 	return !strcmp(query, QUERY_NODE_QUORATE) && node->membership.quorate;
@@ -153,8 +155,8 @@ size_t watcher_client_query_votes(const struct context *ctx,
 	if (!sim_call(5)->watcher.running || !membership_await_stable(&wait))
 		return 0;
 	FOR_EACH_NODE(node)
-	if (watcher_is_visible(this_node(), node))
-		sim_visit(node, build_report, &reports[count++]);
+		if (watcher_is_visible(this_node(), node))
+			sim_visit(node, build_report, &reports[count++]);
 	sim_milestone(MILESTONE_VOTES_COLLECTED);
 	return count;
 }
@@ -181,8 +183,7 @@ static void add_cluster_state(const struct context *ctx, struct server_status *s
 	const struct node *self = this_node();
 
 	status->no_other_server_reported = true;
-	FOR_EACH_NODE(node)
-	{
+	FOR_EACH_NODE(node) {
 		if (!watcher_is_visible(self, node))
 			continue;
 		if (node != self && server_can_connect(node, node))

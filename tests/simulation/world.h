@@ -103,6 +103,7 @@ struct watcher_state {
 	uint64_t inputs_at_poll, inputs_at_tick, inputs_at_refresh;
 	pid_t server_pid;
 	bool has_stopped_writes; /* without quorum, whose return it reports as a failure */
+	bool write_fence_is_unrecorded;
 	bool copy_requested, copy_awaits_install, has_complete_copy;
 	long long copy_ready_at;
 	struct datadir copy;
