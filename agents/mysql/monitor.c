@@ -291,6 +291,18 @@ static int do_finish_start(struct context *ctx)
 	return r;
 }
 
+/* A server that has restarted shows the end of its relay log only after a replay. */
+static bool vote_awaits_replay(const struct context *ctx)
+{
+	const struct server_status *status = &ctx->status;
+
+	if (status->may_vote || status->applying || !status->has_source ||
+	    ctx->repl.election_forced || eligibility_stopped_at_conflict(ctx))
+		return false;
+	return context_is_dual_primary(ctx) ||
+	       repl_state_needs_relay_log(&ctx->repl, ctx->local_node, &ctx->datadir_state.repl);
+}
+
 /* A replica's monitor also updates whether the server may vote under the new state. */
 static int do_read_repl_state(struct observation *o)
 {
@@ -303,8 +315,7 @@ static int do_read_repl_state(struct observation *o)
 	r = context_connect_read_status_within(ctx, o->server_pid, PEER_QUERY_TIMEOUT_MS);
 	if (!r)
 		r = dual_conflict_settle_on_replica(ctx);
-	if (!r && (status->may_vote || status->applying || !status->has_source ||
-		   ctx->repl.election_forced || eligibility_stopped_at_conflict(ctx)))
+	if (!r && !vote_awaits_replay(ctx))
 		r = replica_publish_may_vote(ctx);
 	return r;
 }

@@ -160,7 +160,9 @@ static int primary_observe_replica(struct context *ctx, const struct config_node
 	(void)node_names_add(&facts->acking_replicas, node->name);
 	/* A promotion would have ended its replication from this node. */
 	(void)node_names_add(&ctx->no_newer_repl_state_nodes, node->name);
-	if (!replica_reached_position(ctx, &theirs, position))
+	/* A node outside the partition would not learn that it has joined the in-sync set. */
+	if (!replica_reached_position(ctx, &theirs, position) ||
+	    (!member && !node_names_has(&ctx->repl.sync_set, node->name)))
 		return 0;
 	(void)node_names_add(&facts->caught_up_nodes, node->name);
 	/*

@@ -267,12 +267,11 @@ static bool report_is_final_vote(const struct context *ctx, const struct peer_re
 		(order == GTID_EQUAL || order == GTID_SUBSET));
 }
 
-/* A watcher counts only the errant transactions that were written on its replica. */
+/* A watcher counts only the errant transactions that were written on its replica, while it has a source. */
 static bool report_may_include_errant(const struct context *ctx, const struct peer_report *report)
 {
 	return report->errant_count ||
-	       (report->vote.epoch < ctx->repl.epoch &&
-		voter_may_have_abandoned_history(ctx, report->vote.node) &&
+	       (voter_may_have_abandoned_history(ctx, report->vote.node) &&
 		!gtid_contains(&ctx->status.received_gtids, &report->vote.received_gtids));
 }
 
