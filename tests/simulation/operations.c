@@ -356,9 +356,6 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 	if (r)
 		return context_fail(ctx, r, "this server has errant transactions");
 	(void)sim_call(2000);
-	r = replica_remove_source(ctx);
-	if (r)
-		return r;
 	while (kept < binlog->count &&
 	       !is_errant(&world.transactions[binlog->entries[kept]], primary))
 		kept++;
@@ -366,6 +363,9 @@ int errant_rollback(struct context *ctx, const struct server_status *primary)
 		if (world.transactions[binlog->entries[i]].is_irreversible)
 			return context_fail(ctx, DIVERGED_ERRANT,
 					    "cannot roll back a schema change");
+	r = replica_remove_source(ctx);
+	if (r)
+		return r;
 	trace(this_node(), "rolls back %d transactions", binlog->count - kept);
 	server_truncate(this_node(), kept);
 	return execute_and_read_status(ctx, resume_from_binlog);

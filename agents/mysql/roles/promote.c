@@ -226,7 +226,8 @@ static bool votes_should_query(const struct context *ctx, const struct config_no
 	       (!available || name_list_contains(available, node->name)) &&
 	       (!vote || !vote->position_final) &&
 	       (!votes->watcher_report_count || (report && report->state != STATE_DOWN) ||
-		!votes_would_elect(ctx, votes, ctx->local_node, NULL));
+		!votes_would_elect(ctx, votes, ctx->local_node, NULL) ||
+		dual_primary_needs_peer_vote(ctx));
 }
 
 /*
@@ -780,14 +781,31 @@ int promote_server(struct context *ctx)
 	return 0;
 }
 
+/* A power loss can take the end of the sender's relay log with it. The fetch would then never end. */
+static bool fetch_can_finish(struct context *ctx)
+{
+	const char *target = replica_reachable_target(ctx);
+
+	if (!replica_catch_up_pending(ctx) || !ctx->status.receiving || !ctx->status.applying)
+		return false;
+	for (size_t i = 0; target && i < ctx->nodes.count; i++) {
+		const struct config_node *node = &ctx->nodes.nodes[i];
+		AUTO_STATUS struct server_status theirs = {.lag_s = 0};
+
+		if (replicates_from(&ctx->status, node) &&
+		    context_try_query_peer_status(ctx, node, &theirs))
+			return status_has_received_position_str(&theirs, target);
+	}
+	return true;
+}
+
 int promote_or_defer(struct context *ctx)
 {
 	int r = 0;
 
 	ctx->may_disconnect_clients = true;
 	/* A new election would stop the receiver in the middle of a transaction that it fetches. */
-	if (promote_is_pending(ctx) && replica_catch_up_pending(ctx) && ctx->status.receiving &&
-	    ctx->status.applying)
+	if (promote_is_pending(ctx) && fetch_can_finish(ctx))
 		r = replica_catch_up(ctx);
 	if (!r)
 		r = promote_server(ctx);
