@@ -123,7 +123,10 @@ static void add_server_and_data(struct instance_facts *f, const struct observati
 	f->has_data_loss_alert = *o->data_loss_alert;
 	f->may_vote = o->may_vote;
 	f->publishes_may_vote = status->may_vote;
-	f->full_copy_awaits_install = o->full_copy_awaits_install;
+	/* Without its data, a node that is still in `ack_nodes` would block the election of a third. */
+	f->full_copy_awaits_install = o->full_copy_awaits_install &&
+				      (o->ctx.nodes.count < 3 ||
+				       !node_names_has(&o->ctx.repl.ack_nodes, o->ctx.local_node));
 }
 
 static void add_replication(struct instance_facts *f, const struct observation *o)
