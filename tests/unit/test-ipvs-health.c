@@ -93,7 +93,7 @@ static const struct {
 	 "tcp x: only the fallback is serving"},
 	{{ANSWERS, .role_is_active = true, .quorum_loss_reason = "quorate=0",
 	  .conn_sync_problem = "no sync"},
-	 ROLE_FAILED,
+	 ROLE_ACTIVE_DEGRADED,
 	 "no cluster quorum, virtual services withdrawn: quorate=0"},
 	{{ANSWERS, .role_is_active = true, .down_server_count = 1, .server_count = 2,
 	  .unresponsive_service = "tcp x: L4TOUT"},

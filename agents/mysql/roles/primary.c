@@ -24,6 +24,7 @@
 #define LOCAL_SERVER_TIMEOUT_MS 1000
 #define FENCER_QUERY_TIMEOUT_MS 3000
 #define RECONNECT_SETTLE_MS 500
+#define NOTIFY_AFTER_ISOLATION_MS 3000 /* a notification may have been planned without quorum */
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
 #define NOTIFY_CATCH_UP_TIMEOUT_MS 2000	  /* the same, after another replica has stopped */
@@ -500,6 +501,14 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 	return r < 0 ? r : 0;
 }
 
+/* Returns the part of the last `period_ms` that has followed this primary's isolation. */
+static long long time_since_isolation(const struct context *ctx, long long period_ms)
+{
+	const long long at_ms = ctx->status.isolated_at_ms;
+
+	return at_ms ? MIN(period_ms, clock_ms(CLOCK_MONOTONIC) - at_ms) : period_ms;
+}
+
 int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)
 {
 	long long timeout_ms = MONITOR_CATCH_UP_TIMEOUT_MS;
@@ -511,6 +520,9 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	 */
 	if (!facts.errant_or_broken.count && dual_primary_peer_is_writable(ctx))
 		facts.starting_nodes.count = facts.nodes_unable_to_ack.count = 0;
+	/* With no-quorum-policy=freeze, it announces the stop of lost nodes that it has not fenced. */
+	if (time_since_isolation(ctx, NOTIFY_AFTER_ISOLATION_MS) < NOTIFY_AFTER_ISOLATION_MS)
+		facts.nodes_unable_to_ack.count = 0;
 	if (!facts.starting_nodes.count && !facts.nodes_unable_to_ack.count &&
 	    !facts.errant_or_broken.count)
 		r = dual_primary_follow(ctx);
@@ -534,7 +546,8 @@ static bool replica_ack_is_overdue(const struct context *ctx, long long elapsed)
 	const long long extra = context_remote_primary(ctx) ? DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS :
 							      0;
 
-	return limit && elapsed >= MAX(limit - ACK_STALL_HANDLING_TIME_MS, limit / 4) + extra;
+	return limit && time_since_isolation(ctx, elapsed) >=
+				MAX(limit - ACK_STALL_HANDLING_TIME_MS, limit / 4) + extra;
 }
 
 static const char *format_ack_progress_marker(const struct context *ctx, char text[48])

@@ -98,7 +98,9 @@ struct server_status {
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
 	bool must_step_down;	   /* this node must not be the primary */
-	char copy_error[256];	   /* why the last attempt at a full copy failed */
+	long long
+		isolated_at_ms; /* when write_fence=false last spared a primary without confirmed quorum; or 0 */
+	char copy_error[256]; /* why the last attempt at a full copy failed */
 };
 
 /*

@@ -147,6 +147,8 @@ struct write_fence {
 	bool fenced;	       /* writes were stopped, and quorum has not returned */
 	bool agent_not_yet_informed;	    /* the run record does not show the fence yet */
 	long long stopping_writes_since_ms; /* -1: not in progress */
+	long long
+		unconfirmed_at_ms; /* when quorum was last unconfirmed while the fence was off; or 0 */
 	struct async_attribute promotion_score;
 	int score_while_fenced;		     /* its value after writes were stopped */
 	struct loop_timer kill_server_timer; /* expires after retire_timeout */

@@ -17,10 +17,10 @@ uint64_t hash_observed_facts(const struct instance_facts *facts);
 
 struct write_fence_facts {
 	bool writable;
-	bool may_trigger;	   /* write_fence is set, and this node is part of a cluster */
-	bool quorum_lost;	   /* Corosync reports quorate=0, or is gone */
-	bool quorum_grace_expired; /* quorum has been unconfirmed for too long */
-	bool primary_replaced;	   /* another node is the primary of a later epoch */
+	bool may_trigger; /* this node is part of a cluster, and write_fence is set or it was replaced */
+	bool quorum_lost;		  /* Corosync reports quorate=0, or is gone */
+	bool quorum_grace_expired;	  /* quorum has been unconfirmed for too long */
+	bool primary_replaced;		  /* another node is the primary of a later epoch */
 	long long stop_writes_elapsed_ms; /* -1: not started */
 	long long kill_server_after_ms;	  /* the parameter retire_timeout */
 };

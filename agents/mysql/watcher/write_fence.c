@@ -156,7 +156,9 @@ void write_fence_enforce(struct watcher *w)
 	const long long since = f->stopping_writes_since_ms;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
-		.may_trigger = write_fence_is_armed(w),
+		/* A later epoch is proof, so write_fence=false does not excuse it. */
+		.may_trigger = write_fence_is_armed(w) ||
+			       (w->uses_elections && f->primary_replaced),
 		.quorum_lost = f->corosync_gone ||
 			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
@@ -166,6 +168,9 @@ void write_fence_enforce(struct watcher *w)
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
+	if (facts.writable && !w->config->write_fence && w->quorum &&
+	    !quorum_is_confirmed(w->quorum))
+		f->unconfirmed_at_ms = clock_ms(CLOCK_MONOTONIC);
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stop_writes_elapsed_ms < 0) {
 		async_attribute_release(&f->promotion_score);

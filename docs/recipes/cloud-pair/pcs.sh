@@ -19,6 +19,7 @@ add_fence_devices 15 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map=
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults "$stickiness"
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create address ocf:quorate:floatip provider="$provider" "${address[@]}" "${login[@]}" \
 	op start timeout=300s stop timeout=300s monitor interval=20s timeout=30s

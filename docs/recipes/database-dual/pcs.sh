@@ -16,6 +16,7 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 shorten_startup
+stop_without_quorum
 
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
 	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup \

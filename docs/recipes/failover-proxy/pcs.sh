@@ -16,6 +16,7 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults "$stickiness"
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create addresses ocf:quorate:vip ip="$outer $inner" kill_connections=true \
 	op start timeout=20s stop timeout=20s monitor interval=2s timeout=20s

@@ -17,6 +17,7 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs config="$config" ip_forward=1 expire_nodest_conn=1 \
 	${sync_interface:+"sync_interface=$sync_interface" "sync_id=$sync_id"} \

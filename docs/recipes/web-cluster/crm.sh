@@ -22,6 +22,7 @@ copy_configuration crm
 add_fence_devices 0 "${power[@]}"
 set_resource_defaults 100
 shorten_startup
+freeze_without_quorum
 
 crm_configure <<END
 property stonith-enabled=true
@@ -58,9 +59,9 @@ order visitors-before-balancer Mandatory: visitors-clone:promote balancer:start
 
 # Database
 primitive db ocf:quorate:mysql params node_list=${servers@Q} \
-	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup \
+	replication_user=${account@Q} replication_passwd_file=${password_file@Q} rejoin=auto resync=backup ${db_options[*]} \
 	op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
-	op notify timeout=60s op monitor interval=10s timeout=30s \
+	op notify timeout=60s op monitor interval=$replica_monitor timeout=30s \
 	op monitor interval=9s timeout=30s role=Promoted
 clone db-clone db meta promotable=true notify=true interleave=true migration-threshold=INFINITY
 primitive database ocf:quorate:vip params ip=${database@Q} kill_connections=true \

@@ -11,7 +11,7 @@ from xml.etree.ElementTree import Element
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.quorate_plan import RECORD_VERSION, Plan
-from ..module_utils.quorate_recipe_scripts import PlanError, Recipe, run, save
+from ..module_utils.quorate_recipe_scripts import PlanError, Recipe, keeps_quorum_policy, run, save
 
 DOCUMENTATION = """
 module: quorate_configuration
@@ -78,7 +78,8 @@ def apply(patch: str, work: Path) -> None:
 def converge(arguments: Dict[str, Any], check_mode: bool, work: Path) -> Dict[str, Any]:
     record, live = valid_record(arguments["record"]), read_configuration()
     recipes = {entry["name"]: Recipe(entry["name"], entry["files"], work) for entry in arguments["recipes"]}
-    wanted = {name: recipe.configuration(arguments["tool"], live) for name, recipe in recipes.items()}
+    keep_policy = keeps_quorum_policy(live, recipes, arguments["reconfigure"])
+    wanted = {name: recipe.configuration(arguments["tool"], live, keep_policy) for name, recipe in recipes.items()}
     plan = Plan(live, wanted, arguments["tool"], arguments["reconfigure"])
     plan.find_abandoned(record, arguments["known_resources"])
     new_record = plan.compare(record)

@@ -17,6 +17,7 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create balancer ocf:quorate:ipvs vip="${address%/*}" port="$port" \
 	realservers="${servers//=/ masq }" balance=bytraffic check=http check_status=200-399,401 fail_open=true \

@@ -18,6 +18,7 @@ copy_configuration crm
 add_fence_devices 15 "$fence" "${login[@]}" "${fence_options[@]}" pcmk_host_map="$servers" meta failure-timeout=60s
 set_resource_defaults "$stickiness"
 shorten_startup
+freeze_without_quorum
 
 crm_configure <<END
 property stonith-enabled=true

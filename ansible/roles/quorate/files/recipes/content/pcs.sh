@@ -18,6 +18,7 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create site ocf:quorate:rsync directory="$site" secrets_file="$secrets_file" \
 	hooks="/site.conf => $join_conf \"nginx -t\" \"nginx -s reload\" site.conf; /current => $reload_php current" \

@@ -15,6 +15,7 @@ copy_configuration crm
 add_fence_devices 15 "${power[@]}"
 set_resource_defaults 100
 shorten_startup
+stop_without_quorum
 
 crm_configure <<END
 property stonith-enabled=true

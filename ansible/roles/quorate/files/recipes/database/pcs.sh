@@ -16,11 +16,12 @@ add_fence_devices 15 "${power[@]}"
 pcs -f new.cib property set stonith-enabled=true
 set_resource_defaults 100
 shorten_startup
+freeze_without_quorum
 
 pcs -f new.cib resource create db ocf:quorate:mysql node_list="$servers" \
-	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup \
+	replication_user="$account" replication_passwd_file="$password_file" rejoin=auto resync=backup "${db_options[@]}" \
 	op start timeout=120s stop timeout=120s promote timeout=120s demote timeout=120s notify timeout=60s \
-	monitor interval=10s timeout=30s monitor interval=9s timeout=30s role=Promoted
+	monitor interval="$replica_monitor" timeout=30s monitor interval=9s timeout=30s role=Promoted
 pcs -f new.cib resource promotable db meta notify=true interleave=true migration-threshold=INFINITY
 
 pcs -f new.cib resource create writer ocf:quorate:vip ip="$writer" kill_connections=true \
