@@ -107,9 +107,9 @@ void log_line(const struct log *log, int level, const char *format, ...)
 }
 
 /* The agent ignores SIGPIPE in every action, and that system call would slow the simulation down. */
-sighandler_t __wrap_signal(int number, sighandler_t handler);
+sighandler_t sim_signal(int number, sighandler_t handler) __asm__("__wrap_signal");
 
-sighandler_t __wrap_signal(int number, sighandler_t handler)
+sighandler_t sim_signal(int number, sighandler_t handler)
 {
 	return SIG_DFL;
 }

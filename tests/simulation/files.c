@@ -165,26 +165,26 @@ int lockfile_take(const char *path, const struct deadline *deadline, int *ret_fd
 
 /* The C library, by the linker's --wrap ---------------------------------------------------------- */
 
-int __real_close(int fd);
-int __wrap_close(int fd);
-int __wrap_fsync(int fd);
-int __wrap_fstatat(int dir, const char *name, struct stat *st, int flags);
+int real_close(int fd) __asm__("__real_close");
+int sim_close(int fd) __asm__("__wrap_close");
+int sim_fsync(int fd) __asm__("__wrap_fsync");
+int sim_fstatat(int dir, const char *name, struct stat *st, int flags) __asm__("__wrap_fstatat");
 
-int __wrap_close(int fd)
+int sim_close(int fd)
 {
 	if (fd == FD_INSTANCE_LOCK && this_node()->lock_holder == this_process()) {
 		this_node()->lock_holder = NULL;
 		world.version++;
 	}
-	return fd < FD_DATADIR ? __real_close(fd) : 0;
+	return fd < FD_DATADIR ? real_close(fd) : 0;
 }
 
-int __wrap_fsync(int fd)
+int sim_fsync(int fd)
 {
 	return 0;
 }
 
-int __wrap_fstatat(int dir, const char *name, struct stat *st, int flags)
+int sim_fstatat(int dir, const char *name, struct stat *st, int flags)
 {
 	errno = ENOENT;
 	return file_find(directory_of(dir), name) ? 0 : -1;

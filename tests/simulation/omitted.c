@@ -18,6 +18,7 @@
 #include "ocf/rejected_params.h"
 #include "ocf/start_gate.h"
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): the argument is a declarator */
 #define RETURNS(value, function)                                                                   \
 	function                                                                                   \
 	{                                                                                          \
@@ -25,6 +26,7 @@
 	}
 #define SUCCEEDS(function) RETURNS(0, int function)
 #define DOES_NOTHING(function) RETURNS(, void function)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* clang-format off */
 SUCCEEDS(bootstrap_archive_binlogs(struct context *ctx))

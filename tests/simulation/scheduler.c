@@ -314,10 +314,10 @@ struct node *sim_await_milestone(enum milestone milestone, unsigned count, long 
 
 /* The C library, by the linker's --wrap ---------------------------------------------------------- */
 
-int __wrap_clock_gettime(clockid_t clock, struct timespec *now);
-int __wrap_poll(struct pollfd *fds, nfds_t count, int ms);
+int sim_clock_gettime(clockid_t clock, struct timespec *now) __asm__("__wrap_clock_gettime");
+int sim_poll(struct pollfd *fds, nfds_t count, int ms) __asm__("__wrap_poll");
 
-int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
+int sim_clock_gettime(clockid_t clock, struct timespec *now)
 {
 	long long ms = world.now_ms;
 
@@ -330,7 +330,7 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *now)
 }
 
 /* A polling loop oversleeps while nothing changes, which makes a history much faster. */
-int __wrap_poll(struct pollfd *fds, nfds_t count, int ms)
+int sim_poll(struct pollfd *fds, nfds_t count, int ms)
 {
 	const unsigned version = world.version;
 
