@@ -35,6 +35,12 @@ void dual_authority_step_down(struct context *ctx, const char *reason);
  */
 int dual_authority_yield(struct context *ctx, bool takeover_is_slow);
 
+/*
+ * Call it just before this node stores that it continues alone. After a stall, the other primary may have decided
+ * the same while this one applied its backlog or waited for the network. Fails if this node must give way.
+ */
+int dual_authority_confirm_takeover(struct context *ctx);
+
 /* dual_conflict.c ------------------------------------------------------------------------------ */
 
 /* The private attribute of the node to keep (state/store.h): the request, and that node's answers. */

@@ -208,3 +208,25 @@ int dual_authority_yield(struct context *ctx, bool takeover_is_slow)
 		ctx, -EBUSY,
 		"commits wait until %s, which serves the shared address, replicates again", peer);
 }
+
+int dual_authority_confirm_takeover(struct context *ctx)
+{
+	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
+	const struct repl_state before = ctx->repl;
+	int r = 0;
+
+	if (!dual_primary_facts(ctx).writable ||
+	    !node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name) ||
+	    (query_peer_report(ctx, &report) && report.state != STATE_PRIMARY))
+		return 0;
+	pacemaker_await_stable_membership(&ctx->deadline);
+	if (ctx->dual.authority == AUTHORITY_PEER)
+		r = dual_authority_yield(ctx, false);
+	if (!r)
+		r = context_read_repl_state(ctx);
+	if (r || !repl_state_is_newer(&ctx->repl, &before))
+		return r;
+	return context_fail(ctx, -ESTALE,
+			    "cannot continue alone: %s has changed the replication state meanwhile",
+			    dual_primary_peer(ctx)->name);
+}

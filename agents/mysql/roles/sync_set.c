@@ -66,6 +66,8 @@ int sync_set_store(struct context *ctx, const struct repl_state *next)
 		alone.conflict = CONFLICT_HELD;
 	if (!r)
 		r = sync_acknowledged_commits(ctx);
+	if (!r)
+		r = dual_authority_confirm_takeover(ctx);
 	outrank_absent_nodes(ctx, &alone);
 	if (!r)
 		r = context_write_repl_state(ctx, &alone);
