@@ -9,6 +9,7 @@
 #include "mysql/crash_check.h"
 #include "base/untrusted_dir.h"
 #include "cluster/pacemaker.h"
+#include "mysql/watcher_client.h"
 
 /*
  * Saves the replication state on this node's disk, and returns whether the file changed. A failure
@@ -39,6 +40,10 @@ int context_read_repl_state(struct context *ctx)
 
 	if (r)
 		return r;
+	/* A primary that has kept running without quorum may have been replaced meanwhile. */
+	if (writes && copies.cib_option.epoch > copies.attrd_copy.epoch &&
+	    watcher_client_query_bool(ctx->call, QUERY_RECENTLY_ISOLATED))
+		copies.known_writable_node = NULL;
 	ctx->repl = repl_state_select_latest(&copies);
 	ctx->cib_repl_state_stale = !repl_state_same_topology(&ctx->repl, &copies.cib_option);
 	ctx->no_newer_repl_state_nodes = copies.nodes_with_statedir_copy;

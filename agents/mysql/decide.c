@@ -551,6 +551,11 @@ static struct next_action decide_replication_action(const struct instance_facts 
 	if (f->connection_is_silent && !f->primary_reports_writable)
 		return ACTION(STOP_RECEIVER,
 			      "the primary is gone, but its connection is still open");
+	/* Its state may be outdated: if it was wrongly declared fenced, no election counts what it acknowledges. */
+	if (f->lacks_quorum && f->receiver_connecting)
+		return ACTION(STOP_RECEIVER, "this node must not reconnect without quorum");
+	if (f->lacks_quorum)
+		return NO_ACTION;
 	if (f->has_remote_primary && needs_to_follow_primary(f))
 		return ACTION(FOLLOW_PRIMARY, "the replica is not in sync with the primary");
 	if (f->dual_primary && needs_relay_log_replay(f))

@@ -44,6 +44,7 @@ bool watcher_client_query_bool(const struct call *call, const char *query);
 #define QUERY_PRIMARY_UNHEALTHY "unhealthy" /* see health_recently_failed_as_primary() */
 #define QUERY_WRITE_FENCE_UNRECORDED "fence-unrecorded" /* an action holds the run record's lock */
 #define QUERY_NODE_QUORATE "quorum"
+#define QUERY_RECENTLY_ISOLATED "isolated"	/* see isolation_is_recent() */
 #define QUERY_ADDRESS_WAITING "address-waiting" /* a shared address is withheld on this node */
 
 /* The result of the watcher's write tests. The numbers are sent to the agent. */

@@ -11,7 +11,8 @@
 #include "world.h"
 
 #define MONITOR_INTERVAL_MS 10000
-#define FAILURE_TIMEOUT_MS 600000 /* a failed start bans the node for that long */
+#define FROZEN_REPLICA_MONITOR_INTERVAL_MS 2000 /* the recipes' value with write_fence=false */
+#define FAILURE_TIMEOUT_MS 600000		/* a failed start bans the node for that long */
 
 struct step {
 	const char *action; /* NULL if there is nothing to do */
@@ -35,6 +36,13 @@ static void record_monitor(struct instance *instance, int code)
 	}
 }
 
+static int monitor_interval_ms(const struct instance *instance)
+{
+	return world.setup.disables_write_fence && instance->role == INSTANCE_UNPROMOTED ?
+		       FROZEN_REPLICA_MONITOR_INTERVAL_MS :
+		       MONITOR_INTERVAL_MS;
+}
+
 static void run_action(const struct task *task)
 {
 	const int code = agent_run(task);
@@ -45,7 +53,7 @@ static void run_action(const struct task *task)
 	/* The recurring monitor starts immediately after a change of the role. */
 	instance->next_monitor_at = world.now_ms + random_below(300);
 	if (!strcmp(task->action, "monitor")) {
-		instance->next_monitor_at = world.now_ms + MONITOR_INTERVAL_MS;
+		instance->next_monitor_at = world.now_ms + monitor_interval_ms(instance);
 		if (!task->is_probe || instance->role == INSTANCE_UNKNOWN)
 			record_monitor(instance, code);
 	} else if (!strcmp(task->action, "stop")) {
@@ -165,8 +173,11 @@ static struct step plan_step(const struct node *controller)
 		unclean |= (unsigned)node_is_unclean(controller, node) << node->index;
 		allowed |= (unsigned)may_run(controller, node) << node->index;
 	}
-	if (awaits_fencing(controller) || (!view->quorate && world.setup.freezes_without_quorum))
+	if (awaits_fencing(controller))
 		return (struct step){NULL, 0};
+	if (!view->quorate && world.setup.freezes_without_quorum)
+		return (struct step){
+			view->ring_of_false_notification == view->ring ? NULL : "notify", unclean};
 	if (unclean && view->quorate && world.setup.fencing == FENCING_WORKS)
 		return (struct step){"fence", unclean};
 
@@ -251,6 +262,8 @@ static void change_roles(struct step step, unsigned ring)
 	const struct task task = describe_step(step);
 	struct step current;
 
+	if (world.common_outage_ends_at)
+		violation("an outage of all nodes causes a %s", step.action);
 	if (!notify(task, "pre", ring))
 		return;
 	current = plan_step(this_node()); /* a new score or failure aborts the transition */
@@ -277,6 +290,10 @@ static void run_transition(const struct task *unused)
 	if (!strcmp(step.action, "monitor")) {
 		(void)execute_on(step.nodes,
 				 &(struct task){run_action, "monitor", .is_probe = true}, ring);
+	} else if (!strcmp(step.action, "notify")) {
+		/* Pacemaker cannot fence the lost nodes, but announces their stop. */
+		controller->membership.ring_of_false_notification = ring;
+		(void)notify(describe_step((struct step){"stop", step.nodes}), "post", ring);
 	} else if (!strcmp(step.action, "fence")) {
 		const unsigned lost = step.nodes & nodes_in_role(controller, INSTANCE_PROMOTED);
 

@@ -47,6 +47,12 @@ static void isolate_without_fencing(struct node *node)
 	world.fencing_fails_until = random_end() + 10000;
 }
 
+static void isolate_and_confirm_fencing(struct node *node)
+{
+	node->isolated_until = random_end() + world.pace.failure_detection;
+	world.confirms_fencing_wrongly = true;
+}
+
 static void end_isolation_and_delay_others(struct node *unused)
 {
 	FOR_EACH_NODE(node) {
@@ -63,6 +69,15 @@ static void restart_switch(struct node *unused)
 
 	FOR_EACH_NODE(node)
 		node->isolated_until = random_percent(50) ? end : end + random_below(10000);
+}
+
+static void restart_switch_evenly(struct node *unused)
+{
+	const long long end = world.now_ms + 1 + random_below(random_percent(70) ? 15000 : 120000);
+
+	FOR_EACH_NODE(node)
+		node->isolated_until = end;
+	world.common_outage_ends_at = end;
 }
 
 static void block_port(struct node *node)
@@ -153,6 +168,10 @@ static const struct fault_type {
 	{"the network fails", isolate, LOSES_NODE, 12},
 	{"the network fails briefly", isolate_until_fencing, LOSES_NODE, 2},
 	{"the network and fencing fail", isolate_without_fencing, LOSES_NODE, 4},
+	{"the network fails, and fencing is confirmed wrongly", isolate_and_confirm_fencing,
+	 LOSES_REDUNDANCY, 0},
+	{"the switch restarts, and its ports return together", restart_switch_evenly,
+	 LOSES_REDUNDANCY, 0},
 	{"the network returns", end_isolation_and_delay_others, LOSES_REDUNDANCY, 0},
 	{"the switch restarts", restart_switch, LOSES_REDUNDANCY, 4},
 	{"all nodes lose power", cut_all_power, LOSES_REDUNDANCY, 3},
@@ -186,6 +205,10 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 
 	if (faults->series == SERIES_ABSENT_REPLICA)
 		return find_kind(absent_replica[faults->count]);
+	if (faults->series == SERIES_SWITCH_RESTART)
+		return find_kind(restart_switch_evenly);
+	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
+		return find_kind(isolate_and_confirm_fencing);
 	if (faults->series == SERIES_SHORT_SPLIT)
 		return find_kind(isolate_until_fencing);
 	if (faults->series == SERIES_FAILOVERS && !faults->count && faults->planned_count > 2)
@@ -260,6 +283,11 @@ struct faults faults_plan(void)
 	if (world.setup.fencing == FENCING_DISABLED && random_percent(25)) {
 		faults.series = SERIES_ABSENT_REPLICA;
 		faults.planned_count = 3;
+	} else if (world.setup.disables_write_fence && random_percent(10)) {
+		faults.series = SERIES_SWITCH_RESTART;
+		faults.planned_count = 1;
+	} else if (world.setup.disables_write_fence && random_percent(15)) {
+		faults.series = SERIES_WRONG_CONFIRMATION;
 	} else if (world.setup.node_count == 3 && random_percent(25)) {
 		faults.series = SERIES_FAILOVERS;
 		faults.planned_count = random_percent(35) ? 2 : 3;
@@ -270,19 +298,32 @@ struct faults faults_plan(void)
 	return faults;
 }
 
+/* After a wrong confirmation, a second split could give the outdated primary a majority. */
+static bool exceeds_guarantees(const struct faults *faults, const struct fault_type *kind)
+{
+	const bool splits = kind->inject == restart_switch ||
+			    (kind->effect == LOSES_NODE && kind->inject != node_power_off);
+
+	if (kind->effect == DAMAGES_DATA)
+		return faults->has_damaged_data;
+	return splits && faults->series == SERIES_WRONG_CONFIRMATION && faults->count;
+}
+
 void faults_inject_next(struct faults *faults)
 {
 	struct node *node = await_moment(faults);
 	const struct fault_type *kind = choose_kind(faults);
 
-	put_commits_at_risk();
+	if (faults->series != SERIES_SWITCH_RESTART)
+		put_commits_at_risk();
 	if (faults->series == SERIES_ABSENT_REPLICA && !faults->count)
 		node = random_node();
-	else if (faults->series != SERIES_ANY || random_percent(50))
+	else if ((faults->series != SERIES_ANY && faults->series != SERIES_WRONG_CONFIRMATION) ||
+		 random_percent(50))
 		node = node_named(world.latest_state.primary);
 	else if (!node || random_percent(40))
 		node = random_node();
-	if (!node->powered || (kind->effect == DAMAGES_DATA && faults->has_damaged_data)) {
+	if (!node->powered || exceeds_guarantees(faults, kind)) {
 		faults->planned_count--;
 		return;
 	}

@@ -25,6 +25,16 @@ static const struct setup setups[] = {
 	 .primary_count = 1,
 	 .fencing = FENCING_DISABLED,
 	 .freezes_without_quorum = true},
+	{.node_count = 3,
+	 .primary_count = 1,
+	 .freezes_without_quorum = true,
+	 .disables_write_fence = true},
+	{.node_count = 2,
+	 .primary_count = 1,
+	 .has_quorum_device = true,
+	 .freezes_without_quorum = true,
+	 .disables_write_fence = true},
+	{.node_count = 2, .primary_count = 1, .has_quorum_device = true},
 };
 
 /* The parameters of the recipes. */
@@ -37,6 +47,7 @@ static const char *look_up_parameter(const char *name, const void *context)
 		{"replication_passwd", "secret"},
 		{"rejoin", "auto"},
 		{"resync", "backup"},
+		{"write_fence", setup->disables_write_fence ? "false" : "true"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
@@ -159,9 +170,11 @@ const char *history_run(uint64_t seed, bool prints_trace, struct history_counts 
 	first_epoch = world.latest_state.epoch;
 	choose_pace();
 	faults = faults_plan();
-	trace(NULL, "%d nodes, %d primaries, fencing %s, %s without quorum", world.setup.node_count,
+	trace(NULL, "%d nodes%s, %d primaries, fencing %s, %s without quorum, write fence %s",
+	      world.setup.node_count, world.setup.has_quorum_device ? " and a quorum device" : "",
 	      world.setup.primary_count, world.setup.fencing == FENCING_WORKS ? "on" : "off",
-	      world.setup.freezes_without_quorum ? "freezes" : "stops");
+	      world.setup.freezes_without_quorum ? "freezes" : "stops",
+	      world.config.write_fence ? "on" : "off");
 
 	while (faults.count < faults.planned_count && !*world.violation)
 		faults_inject_next(&faults);

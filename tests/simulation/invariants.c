@@ -6,6 +6,8 @@
 
 #include "world.h"
 
+#define RECONNECT_ALLOWANCE_MS 4000 /* the part of ack_timeout that a replica gets */
+
 void violation(const char *format, ...)
 {
 	va_list arguments;
@@ -77,6 +79,9 @@ void check_writes_enabled(const struct node *node)
 void check_announcement(const struct node *node, const struct repl_state *state)
 {
 	world.latest_state = *state;
+	if (world.now_ms < world.common_outage_ends_at + RECONNECT_ALLOWANCE_MS &&
+	    state->sync_set.count < (size_t)world.setup.node_count)
+		violation("%s drops a replica because of an outage of all nodes", node->name);
 	if (state->sync_set.count == 1)
 		require_commits(
 			node, world.acknowledged & ~logs_of(node, node->datadir.synced_relay_count),

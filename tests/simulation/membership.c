@@ -10,6 +10,7 @@
 #define BOOT_MIN_MS 10000 /* longer than the detection of a failure */
 #define BOOT_SPREAD_MS 8000
 #define JOIN_MAX_MS 1500
+#define CONFIRMATION_MIN_MS 3000 /* no administrator is quicker */
 
 struct node *node_named(const char *name)
 {
@@ -83,10 +84,17 @@ static void boot(struct node *node)
 
 /* Membership ----------------------------------------------------------------------------------- */
 
-/* With two nodes, Corosync's two_node applies: a node keeps quorum once it has seen the other. */
-static bool has_quorum(const struct membership *before, unsigned members)
+/*
+ * One of two nodes needs to reach the quorum device. With two_node, it needs to have seen the other node once. A
+ * node whose fencing was confirmed wrongly gets no vote: without the other node, nothing can tell it about a failover.
+ */
+static bool has_quorum(const struct node *node, unsigned members)
 {
-	return __builtin_popcount(members) > 1 || (world.setup.node_count == 2 && before->quorate);
+	if (__builtin_popcount(members) > 1)
+		return true;
+	if (world.setup.has_quorum_device)
+		return world.now_ms >= node->isolated_until && !node->was_wrongly_confirmed;
+	return world.setup.node_count == 2 && node->membership.quorate;
 }
 
 /* Every reachable node enters the new ring. They get the newest configuration, and a quorate node's status. */
@@ -115,7 +123,7 @@ static void form_ring(unsigned members)
 			else if (node_is_member(node, other))
 				view->last_role[other->index] = other->instance.role;
 		}
-		view->quorate = has_quorum(view, members);
+		view->quorate = has_quorum(node, members);
 		view->members = members;
 		view->fenced = fenced & ~members;
 		view->ring = ring;
@@ -138,12 +146,18 @@ static bool ring_is_intact(const struct node *viewer)
 	return true;
 }
 
+bool quorum_is_confirmed_on(const struct node *node)
+{
+	return node->membership.quorate && ring_is_intact(node);
+}
+
 static void detect_change(struct node *node)
 {
 	struct membership *view = &node->membership;
 	const unsigned reachable = reachable_nodes(node);
 
-	if (reachable == view->members && ring_is_intact(node)) {
+	if (reachable == view->members && ring_is_intact(node) &&
+	    view->quorate == has_quorum(node, reachable)) {
 		view->changes_at = 0;
 		return;
 	}
@@ -180,7 +194,8 @@ void membership_request_fencing(struct node *requester, const struct node *targe
 {
 	trace(requester, "requests the fencing of %s", target->name);
 	requester->membership.fencing_ends_at[target->index] =
-		world.now_ms + 1 + random_below((unsigned)world.pace.fencing);
+		world.now_ms + 1 + random_below((unsigned)world.pace.fencing) +
+		(world.confirms_fencing_wrongly ? CONFIRMATION_MIN_MS : 0);
 	world.version++;
 }
 
@@ -195,8 +210,15 @@ static void finish_fencing(struct node *requester, struct node *target)
 	world.version++;
 	if (fails)
 		return;
-	node_power_off(target);
-	target->boots_at = world.now_ms + BOOT_MIN_MS + random_below(BOOT_SPREAD_MS);
+	if (world.confirms_fencing_wrongly && world.now_ms < target->isolated_until &&
+	    !target->membership.quorate) {
+		trace(target, "keeps running");
+		target->was_wrongly_confirmed = true;
+	} else {
+		node_power_off(target);
+		target->boots_at = world.now_ms + BOOT_MIN_MS + random_below(BOOT_SPREAD_MS);
+	}
+	world.confirms_fencing_wrongly = false;
 	form_ring(reachable_nodes(requester));
 	FOR_EACH_NODE(node)
 		if (node_is_member(requester, node))

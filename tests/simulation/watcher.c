@@ -52,6 +52,7 @@ void watcher_stop(struct node *node)
 	node->watcher.running = node->watcher.has_stopped_writes = false;
 	node->watcher.copy_requested = node->watcher.copy_awaits_install = false;
 	node->watcher.write_fence_is_unrecorded = false;
+	node->watcher.isolation = (struct isolation){.unconfirmed_at_ms = 0};
 	node->watcher.server_pid = 0;
 }
 
@@ -153,10 +154,13 @@ static void enforce_write_fence(struct node *node, bool is_replaced)
 {
 	const struct write_fence_facts facts = {.writable = node->server.writable,
 						.may_trigger = world.config.write_fence,
+						.quorum_confirmed = quorum_is_confirmed_on(node),
 						.quorum_lost = !node->membership.quorate,
 						.primary_replaced = is_replaced,
 						.stop_writes_elapsed_ms = -1};
 
+	if (!world.config.write_fence)
+		isolation_update(&node->watcher.isolation, &facts, world.now_ms);
 	if (write_fence_decide(&facts) != WRITE_FENCE_STOP_WRITES ||
 	    !process_spawn(node, PROCESS_WATCHER_JOB, &(struct task){.run = run_write_fence}))
 		return;
@@ -313,7 +317,7 @@ static void observe_events(struct node *node)
 		watcher->has_stopped_writes = false;
 		report_failure(node, "this node was the primary when quorum was lost");
 	}
-	if (!node->membership.quorate)
+	if (!quorum_is_confirmed_on(node))
 		enforce_write_fence(node, false);
 	if (watcher->write_fence_is_unrecorded && !node->lock_holder)
 		sim_visit(node, record_write_fence, NULL);

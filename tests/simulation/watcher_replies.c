@@ -64,6 +64,8 @@ bool watcher_client_query_bool(const struct call *call, const char *query)
 		       process_is_running(node, PROCESS_REPAIR);
 	if (!strcmp(query, QUERY_WRITE_FENCE_UNRECORDED))
 		return node->watcher.write_fence_is_unrecorded;
+	if (!strcmp(query, QUERY_RECENTLY_ISOLATED))
+		return isolation_is_recent(&node->watcher.isolation, world.now_ms);
 	if (!strcmp(query, QUERY_ADDRESS_WAITING))
 		return world.address_node == node->index && !world.address_is_admitted;
 	return !strcmp(query, QUERY_NODE_QUORATE) && node->membership.quorate;
@@ -198,6 +200,8 @@ static void add_cluster_state(const struct context *ctx, struct server_status *s
 							      &ctx->repl.sync_set);
 	}
 	status->freeze_sync_set = freezes_sync_set(self, &ctx->repl);
+	status->lacks_quorum = !self->membership.quorate;
+	status->quorum_unconfirmed_at_ms = self->watcher.isolation.unconfirmed_at_ms;
 	status->watcher_config_hash = config_replication_hash(ctx->call, ctx->config);
 }
 

@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "mysql/context.h"
+#include "mysql/watcher/rules.h"
 
 #define NODES_MAX 3
 #define NO_NODE (-1)
@@ -22,9 +23,11 @@
 #define NEVER LLONG_MAX
 
 #define BIT(index) (UINT64_C(1) << (index))
+/* NOLINTBEGIN(bugprone-macro-parentheses): the argument is a declarator */
 #define FOR_EACH_NODE(name)                                                                        \
 	for (struct node *name = world.nodes; (name) < world.nodes + world.setup.node_count;       \
 	     (name)++)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* Servers -------------------------------------------------------------------------------------- */
 
@@ -104,6 +107,7 @@ struct watcher_state {
 	pid_t server_pid;
 	bool has_stopped_writes; /* without quorum, whose return it reports as a failure */
 	bool write_fence_is_unrecorded;
+	struct isolation isolation;
 	bool copy_requested, copy_awaits_install, has_complete_copy;
 	long long copy_ready_at;
 	struct datadir copy;
@@ -132,7 +136,7 @@ struct cib_option {
 struct membership {
 	unsigned members, fenced; /* sets of nodes */
 	bool quorate;
-	unsigned ring;
+	unsigned ring, ring_of_false_notification;
 	long long changes_at;
 	enum instance_role
 		last_role[NODES_MAX]; /* of nodes that have left, until their stop is notified */
@@ -149,7 +153,7 @@ struct private_attributes {
 struct node {
 	int index;
 	char name[4];
-	bool powered;
+	bool powered, was_wrongly_confirmed;
 	unsigned boot_count;
 	long long boots_at, isolated_until, port_blocked_until;
 	long long receives_late_until, applies_late_until, loses_acks_until;
@@ -180,6 +184,8 @@ struct setup {
 	int node_count, primary_count;
 	enum fencing fencing;
 	bool freezes_without_quorum; /* no-quorum-policy=freeze instead of stop */
+	bool has_quorum_device;	     /* only with two nodes, instead of two_node */
+	bool disables_write_fence;
 };
 
 /* How slow this history's machines are, in milliseconds, and how reliable. */
@@ -221,6 +227,9 @@ struct world {
 
 	struct repl_state latest_state; /* the last that any node has announced */
 	long long fencing_fails_until;
+	bool confirms_fencing_wrongly; /* the next target keeps running */
+	long long
+		common_outage_ends_at; /* if that is the only fault of this history, otherwise 0 */
 	bool holds_nodes_off;
 	int address_node;
 	bool address_is_admitted;
@@ -341,6 +350,7 @@ bool nodes_are_linked(const struct node *a, const struct node *b);
 bool node_is_member(const struct node *viewer, const struct node *node);
 bool node_is_unclean(const struct node *viewer, const struct node *node);
 struct node *node_named(const char *name);
+bool quorum_is_confirmed_on(const struct node *node);
 
 /* Waits until no member is unreachable. Returns false at the deadline. */
 bool membership_await_stable(const struct deadline *deadline);

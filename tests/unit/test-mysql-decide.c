@@ -34,6 +34,8 @@ enum {
 	STORAGE_BACK = 1 << 13,
 	SILENT = 1 << 14, /* the receiver's connection; combine it with DISCONNECTED */
 	PRIMARY_REPORTS = 1 << 15,
+	NO_QUORUM = 1 << 16,
+	CONNECTING = 1 << 17, /* combine it with DISCONNECTED */
 };
 
 struct row {
@@ -54,7 +56,7 @@ static void describe_server(struct server_status *v, unsigned facts)
 				    .receiving = !(facts &
 						   (PRIMARY | DISCONNECTED | PURGED | RESTARTED)),
 				    .applying = !(facts & (PRIMARY | DATA_ERROR | RESTARTED)),
-				    .receiver_connecting = facts & SILENT,
+				    .receiver_connecting = facts & (SILENT | CONNECTING),
 				    .semisync_replica = !(facts & PRIMARY),
 				    .semisync_source = facts & PRIMARY,
 				    .semisync_clients = facts & PRIMARY ? 1 : 0,
@@ -97,6 +99,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 									  STORAGE_OK,
 				  .started_by_agent = true,
 				  .connection_is_silent = facts & SILENT,
+				  .lacks_quorum = facts & NO_QUORUM,
 				  .primary_reports_writable = facts & PRIMARY_REPORTS,
 				  .watcher_answered = !(facts & UNWATCHED),
 				  .may_vote = true};
@@ -181,6 +184,11 @@ static const struct row monitors[] = {
 	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
 	{"silent connection to a running primary", TRIGGER_MONITOR, DISCONNECTED | SILENT | PRIMARY_REPORTS,
 	 ROLE_STANDBY_DEGRADED, .actions = {ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
+	{"reconnecting without quorum", TRIGGER_MONITOR, DISCONNECTED | CONNECTING | NO_QUORUM, ROLE_STANDBY_DEGRADED,
+	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
+	{"stopped receiver without quorum", TRIGGER_MONITOR, DISCONNECTED | NO_QUORUM, ROLE_STANDBY_DEGRADED,
+	 .actions = {ACTION_READ_REPL_STATE}},
+	{"working receiver without quorum", TRIGGER_MONITOR, NO_QUORUM, ROLE_STANDBY, .actions = {ACTION_NONE}},
 	{"unreplayed relay log", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 FOLLOW_NOT_READY, "unelectable"},

@@ -38,7 +38,7 @@ static void test_write_fence_spares_healthy_or_read_only_server(void **state)
 	v.writable = false;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 	v.writable = true;
-	v.may_trigger = false; /* no other node could take its place */
+	v.may_trigger = v.primary_replaced = false;
 	expect(&v, WRITE_FENCE_NO_ACTION);
 }
 
@@ -50,6 +50,8 @@ static void test_write_fence_triggers_on_quorum_loss_or_new_primary(void **state
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = healthy;
 	v.primary_replaced = true; /* also with quorum */
+	expect(&v, WRITE_FENCE_STOP_WRITES);
+	v.may_trigger = false;
 	expect(&v, WRITE_FENCE_STOP_WRITES);
 	v = healthy;
 	v.quorum_grace_expired = true;

@@ -24,7 +24,6 @@
 #define LOCAL_SERVER_TIMEOUT_MS 1000
 #define FENCER_QUERY_TIMEOUT_MS 3000
 #define RECONNECT_SETTLE_MS 500
-#define NOTIFY_AFTER_ISOLATION_MS 3000 /* a notification may have been planned without quorum */
 #define PRIMARY_POLL_INTERVAL_MS 20
 #define MONITOR_CATCH_UP_TIMEOUT_MS 1000  /* how long a monitor waits for a replica to catch up */
 #define NOTIFY_CATCH_UP_TIMEOUT_MS 2000	  /* the same, after another replica has stopped */
@@ -379,6 +378,29 @@ static bool was_write_fenced(const struct context *ctx)
 }
 
 /*
+ * The same is true of a primary that has kept running without quorum, unless all other nodes are down. A notification
+ * does not prove that: with no-quorum-policy=freeze, Pacemaker announces the stop of nodes that it has not fenced.
+ */
+static bool may_be_fenced_after_isolation(struct context *ctx)
+{
+	if (!watcher_client_query_bool(ctx->call, QUERY_RECENTLY_ISOLATED))
+		return false;
+	for (size_t i = 0; i < ctx->nodes.count; i++) {
+		const char *node = ctx->nodes.nodes[i].name;
+
+		if (!strcmp(node, ctx->local_node) ||
+		    pacemaker_node_is_down(node, &ctx->deadline) == PACEMAKER_YES)
+			continue;
+		context_log(
+			ctx, LOG_WARNING,
+			"commits keep waiting for up to %d s after the return of quorum, because %s may have requested the fencing of this node",
+			PACEMAKER_FENCING_TIMEOUT_S, node);
+		return true;
+	}
+	return false;
+}
+
+/*
  * Renews the facts for sync_plan_may_skip_acks(). A split can stall commits before Corosync has detected it. A
  * replica that left the in-sync set for that reason could not take over if this node were fenced.
  */
@@ -389,8 +411,10 @@ static int primary_confirm_membership(struct context *ctx, struct sync_set_facts
 
 	pacemaker_await_stable_membership(&ctx->deadline);
 	r = primary_observe_membership(ctx, facts);
-	facts->fencing_is_pending = !r && (was_write_fenced(ctx) || must_await_fencing(ctx) ||
-					   lost_peer_may_take_over(ctx, facts, &earlier_members));
+	facts->fencing_is_pending = !r &&
+				    (was_write_fenced(ctx) || may_be_fenced_after_isolation(ctx) ||
+				     must_await_fencing(ctx) ||
+				     lost_peer_may_take_over(ctx, facts, &earlier_members));
 	return r;
 }
 
@@ -501,14 +525,6 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 	return r < 0 ? r : 0;
 }
 
-/* Returns the part of the last `period_ms` that has followed this primary's isolation. */
-static long long time_since_isolation(const struct context *ctx, long long period_ms)
-{
-	const long long at_ms = ctx->status.isolated_at_ms;
-
-	return at_ms ? MIN(period_ms, clock_ms(CLOCK_MONOTONIC) - at_ms) : period_ms;
-}
-
 int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)
 {
 	long long timeout_ms = MONITOR_CATCH_UP_TIMEOUT_MS;
@@ -520,9 +536,6 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	 */
 	if (!facts.errant_or_broken.count && dual_primary_peer_is_writable(ctx))
 		facts.starting_nodes.count = facts.nodes_unable_to_ack.count = 0;
-	/* With no-quorum-policy=freeze, it announces the stop of lost nodes that it has not fenced. */
-	if (time_since_isolation(ctx, NOTIFY_AFTER_ISOLATION_MS) < NOTIFY_AFTER_ISOLATION_MS)
-		facts.nodes_unable_to_ack.count = 0;
 	if (!facts.starting_nodes.count && !facts.nodes_unable_to_ack.count &&
 	    !facts.errant_or_broken.count)
 		r = dual_primary_follow(ctx);
@@ -540,14 +553,17 @@ int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts
 	return r;
 }
 
+/* An outage of the network is no fault of the replicas, so their time starts when it has ended. */
 static bool replica_ack_is_overdue(const struct context *ctx, long long elapsed)
 {
+	const long long unconfirmed_at = ctx->status.quorum_unconfirmed_at_ms;
 	const long long limit = ctx->config->ack_timeout;
 	const long long extra = context_remote_primary(ctx) ? DUAL_PRIMARY_ACK_TIMEOUT_STAGGER_MS :
 							      0;
 
-	return limit && time_since_isolation(ctx, elapsed) >=
-				MAX(limit - ACK_STALL_HANDLING_TIME_MS, limit / 4) + extra;
+	if (unconfirmed_at)
+		elapsed = MIN(elapsed, clock_ms(CLOCK_MONOTONIC) - unconfirmed_at);
+	return limit && elapsed >= MAX(limit - ACK_STALL_HANDLING_TIME_MS, limit / 4) + extra;
 }
 
 static const char *format_ack_progress_marker(const struct context *ctx, char text[48])

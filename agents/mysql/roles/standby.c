@@ -127,10 +127,18 @@ bool replication_source_is_current(const struct context *ctx)
 	       ctx->datadir_state.repl.epoch == ctx->repl.epoch;
 }
 
+/* A state that the primary has announced during a split would be lost with it, unknown to the third node. */
+static bool only_primary_shows_state(const struct context *ctx)
+{
+	return ctx->nodes.count > 2 && ctx->same_repl_state_nodes.count == 1 &&
+	       node_names_has(&ctx->same_repl_state_nodes, ctx->repl.primary);
+}
+
 /* While this node reports that it awaits a copy, the primary may remove it from `ack_nodes` at any moment. */
 static bool may_acknowledge_commits(const struct context *ctx)
 {
-	return !ctx->reports_awaited_copy && node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
+	return !ctx->reports_awaited_copy && !only_primary_shows_state(ctx) &&
+	       node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
 }
 
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,

@@ -90,6 +90,7 @@ struct server_status {
 	bool primary_reports_not_writable; /* the primary in the replication state accepts no writes */
 	bool primary_reports_writable; /* it reports that it does; both are false without its report */
 	bool no_other_server_reported; /* the other watchers are gone, or their servers are down */
+	bool lacks_quorum;	       /* Corosync reports quorate=0 */
 	bool applier_stalled;	       /* the applier has a backlog and makes no progress */
 	long long source_silent_ms;    /* since the last event or heartbeat from the source */
 	bool connection_is_silent; /* the server shows as `receiving` what this status shows as connecting */
@@ -98,8 +99,8 @@ struct server_status {
 	long long primary_problem; /* an enum primary_problem */
 	bool freeze_sync_set;	   /* leave the in-sync set and waiting commits as they are */
 	bool must_step_down;	   /* this node must not be the primary */
-	long long
-		isolated_at_ms; /* when write_fence=false last spared a primary without confirmed quorum; or 0 */
+	/* The last time that a primary with write_fence=false could not confirm quorum, or 0. */
+	long long quorum_unconfirmed_at_ms;
 	char copy_error[256]; /* why the last attempt at a full copy failed */
 };
 

@@ -147,8 +147,7 @@ struct write_fence {
 	bool fenced;	       /* writes were stopped, and quorum has not returned */
 	bool agent_not_yet_informed;	    /* the run record does not show the fence yet */
 	long long stopping_writes_since_ms; /* -1: not in progress */
-	long long
-		unconfirmed_at_ms; /* when quorum was last unconfirmed while the fence was off; or 0 */
+	struct isolation isolation;
 	struct async_attribute promotion_score;
 	int score_while_fenced;		     /* its value after writes were stopped */
 	struct loop_timer kill_server_timer; /* expires after retire_timeout */
@@ -413,6 +412,8 @@ void write_fence_enforce(struct watcher *w);
 
 /* Returns whether writes are being stopped, or may be at any moment because quorum is unconfirmed. */
 bool write_fence_is_imminent(const struct watcher *w);
+bool write_fence_was_isolated(const struct watcher *w);
+bool watcher_lacks_quorum(const struct watcher *w); /* only if Corosync says so */
 
 /* Compares the epoch that a poll has just read with the other nodes', and takes a step. */
 void write_fence_on_poll_done(struct watcher *w);

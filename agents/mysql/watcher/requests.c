@@ -235,6 +235,8 @@ static void requests_on_request(struct control_request *request, const char *lin
 	else if (!strcmp(line, QUERY_WRITE_FENCE_UNRECORDED))
 		control_send_answer(request, w->write_fence.agent_not_yet_informed ? 0 : -ENOENT,
 				    "");
+	else if (!strcmp(line, QUERY_RECENTLY_ISOLATED))
+		control_send_answer(request, write_fence_was_isolated(w) ? 0 : -ENOENT, "");
 	else if (!strcmp(line, QUERY_PRIMARY_UNHEALTHY))
 		control_send_answer(request, health_recently_failed_as_primary(w) ? 0 : -ENOENT,
 				    "");

@@ -8,6 +8,7 @@
 
 #include "base/fault.h"
 #include "base/hash.h"
+#include "cluster/pacemaker.h"
 #include "mysql/decide.h"
 #include "mysql/server/status.h"
 
@@ -32,15 +33,36 @@ uint64_t hash_observed_facts(const struct instance_facts *facts)
 	return hash_update(HASH_SEED, (const char *)&lasting + first, sizeof(lasting) - first);
 }
 
+static bool lacks_quorum(const struct write_fence_facts *f)
+{
+	return f->quorum_lost || f->quorum_grace_expired;
+}
+
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *f)
 {
 	if (f->stop_writes_elapsed_ms >= 0)
 		return f->stop_writes_elapsed_ms >= f->kill_server_after_ms ? WRITE_FENCE_KILL :
 									      WRITE_FENCE_NO_ACTION;
-	if (f->quorum_lost || f->quorum_grace_expired || f->primary_replaced)
-		return f->writable && f->may_trigger ? WRITE_FENCE_STOP_WRITES :
-						       WRITE_FENCE_NO_ACTION;
+	if (f->writable && (f->primary_replaced || (f->may_trigger && lacks_quorum(f))))
+		return WRITE_FENCE_STOP_WRITES;
 	return WRITE_FENCE_NO_ACTION;
+}
+
+void isolation_update(struct isolation *isolation, const struct write_fence_facts *f,
+		      long long now_ms)
+{
+	if (!f->writable)
+		return;
+	if (!f->quorum_confirmed)
+		isolation->unconfirmed_at_ms = now_ms;
+	if (lacks_quorum(f))
+		isolation->quorum_lost_at_ms = now_ms;
+}
+
+bool isolation_is_recent(const struct isolation *isolation, long long now_ms)
+{
+	return isolation->quorum_lost_at_ms &&
+	       now_ms - isolation->quorum_lost_at_ms < PACEMAKER_FENCING_TIMEOUT_S * 1000LL;
 }
 
 static const struct peer_report *find_recent_report(const struct health_facts *f, const char *node)

@@ -17,7 +17,8 @@ uint64_t hash_observed_facts(const struct instance_facts *facts);
 
 struct write_fence_facts {
 	bool writable;
-	bool may_trigger; /* this node is part of a cluster, and write_fence is set or it was replaced */
+	bool may_trigger; /* write_fence is set, and this node is part of a cluster */
+	bool quorum_confirmed;
 	bool quorum_lost;		  /* Corosync reports quorate=0, or is gone */
 	bool quorum_grace_expired;	  /* quorum has been unconfirmed for too long */
 	bool primary_replaced;		  /* another node is the primary of a later epoch */
@@ -31,7 +32,20 @@ enum write_fence_decision {
 	WRITE_FENCE_KILL,	 /* kill the server and restart it as a replica */
 };
 
+/* A later epoch is proof, so it stops writes even without `may_trigger`. */
 enum write_fence_decision write_fence_decide(const struct write_fence_facts *facts);
+
+/* When a primary with write_fence=false was last cut off. The times are monotonic, or 0. */
+struct isolation {
+	long long unconfirmed_at_ms; /* a node sees that also while another one is being lost */
+	long long quorum_lost_at_ms;
+};
+
+void isolation_update(struct isolation *isolation, const struct write_fence_facts *facts,
+		      long long now_ms);
+
+/* Returns whether a fencing that was requested while this node lacked quorum may still be running. */
+bool isolation_is_recent(const struct isolation *isolation, long long now_ms);
 
 /* The commit probe's latest result since a commit was last seen. */
 enum commit_probe_outcome {

@@ -9,7 +9,8 @@
  *
  * Semi-synchronous replication already protects acknowledged commits, because replicas stop
  * acknowledging before they vote. The fence keeps clients from hanging or reading stale data, and
- * discards unreplicated commits whose clients get an error.
+ * discards unreplicated commits whose clients get an error. With write_fence=false, only a later epoch
+ * stops writes, and the time without quorum is recorded for roles/primary.c.
  */
 
 #include <errno.h>
@@ -149,18 +150,27 @@ bool write_fence_is_imminent(const struct watcher *w)
 	       (write_fence_is_armed(w) && !quorum_is_confirmed(w->quorum));
 }
 
-void write_fence_enforce(struct watcher *w)
+bool write_fence_was_isolated(const struct watcher *w)
+{
+	return isolation_is_recent(&w->write_fence.isolation, clock_ms(CLOCK_MONOTONIC));
+}
+
+bool watcher_lacks_quorum(const struct watcher *w)
 {
 	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
+
+	return quorum && quorum->connected && !quorum->quorate;
+}
+
+void write_fence_enforce(struct watcher *w)
+{
 	struct write_fence *f = &w->write_fence;
 	const long long since = f->stopping_writes_since_ms;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
-		/* A later epoch is proof, so write_fence=false does not excuse it. */
-		.may_trigger = write_fence_is_armed(w) ||
-			       (w->uses_elections && f->primary_replaced),
-		.quorum_lost = f->corosync_gone ||
-			       (quorum && quorum->connected && !quorum->quorate),
+		.may_trigger = write_fence_is_armed(w),
+		.quorum_confirmed = w->quorum && quorum_is_confirmed(w->quorum),
+		.quorum_lost = f->corosync_gone || watcher_lacks_quorum(w),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
 		.stop_writes_elapsed_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
@@ -168,9 +178,8 @@ void write_fence_enforce(struct watcher *w)
 	};
 	const enum write_fence_decision decision = write_fence_decide(&facts);
 
-	if (facts.writable && !w->config->write_fence && w->quorum &&
-	    !quorum_is_confirmed(w->quorum))
-		f->unconfirmed_at_ms = clock_ms(CLOCK_MONOTONIC);
+	if (!w->config->write_fence && f->quorum_required)
+		isolation_update(&f->isolation, &facts, clock_ms(CLOCK_MONOTONIC));
 	/* The server is a primary again, so cancel any pending update that lowers its score. */
 	if (facts.writable && facts.stop_writes_elapsed_ms < 0) {
 		async_attribute_release(&f->promotion_score);
@@ -195,7 +204,7 @@ void write_fence_on_poll_done(struct watcher *w)
 	const long long epoch = w->server.datadir_state.repl.epoch;
 
 	w->write_fence.primary_replaced =
-		server_is_writable(w) &&
+		w->uses_elections && server_is_writable(w) &&
 		(peer_reports_max_epoch(&w->reports) > epoch ||
 		 (repl->epoch > epoch && strcmp(repl->primary, w->local_node) != 0));
 	write_fence_enforce(w);
