@@ -35,9 +35,12 @@ int context_read_repl_state(struct context *ctx)
 					   .configured_nodes = ctx->nodes.names,
 					   .known_writable_node = writes ? ctx->local_node : NULL};
 	const struct repl_store *store = MAKE_REPL_STORE(ctx);
-	const int r = repl_store_read_copies(store, &copies);
 	bool changed, renews;
+	int r;
 
+	/* A former primary may have stored a state whose announcement was lost in a split. */
+	copies.includes_stored_copies = ctx->status.primary_reports_not_writable;
+	r = repl_store_read_copies(store, &copies);
 	if (r)
 		return r;
 	/* A primary that has kept running without quorum may have been replaced meanwhile. */

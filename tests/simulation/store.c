@@ -43,8 +43,7 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 		return r;
 	copies->cib_option = this_node()->option.value;
 	read_attributes(this_node(), copies, false);
-	if (!copies->attrd_copy.epoch || copies->cib_option.epoch > copies->attrd_copy.epoch ||
-	    repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy))
+	if (repl_state_needs_stored_copies(copies))
 		read_attributes(this_node(), copies, true);
 	return 0;
 }

@@ -39,20 +39,37 @@ static int sync_acknowledged_commits(struct context *ctx)
 /*
  * A node that has left may have stored an epoch of its own during the split, before it was fenced. It has
  * acknowledged nothing in it, so this node's state must be the later one when they meet again.
+ * Returns whether the revision was raised for that.
  */
-static void outrank_absent_nodes(const struct context *ctx, struct repl_state *next)
+static bool outrank_absent_nodes(const struct context *ctx, struct repl_state *next)
 {
 	if (node_names_has_all(&ctx->partition_members, &ctx->repl.sync_set))
-		return;
+		return false;
 	if (context_is_dual_primary(ctx))
 		next->epoch = ctx->repl.epoch + 1;
-	if (next->epoch > ctx->repl.epoch)
-		next->revision += ABSENT_NODE_REVISIONS_MAX;
+	if (next->epoch <= ctx->repl.epoch)
+		return false;
+	next->revision += ABSENT_NODE_REVISIONS_MAX;
+	return true;
+}
+
+/*
+ * With three nodes, the one that has left may have outranked another, and reached the same revision. Only a node
+ * that still has quorum gets the next one.
+ */
+static int announce_next_revision(struct context *ctx)
+{
+	const struct repl_state same = ctx->repl;
+	const int r = context_require_quorum(ctx);
+
+	ctx->same_repl_state_nodes.count = 0;
+	return r ? r : context_write_repl_state(ctx, &same);
 }
 
 int sync_set_store(struct context *ctx, const struct repl_state *next)
 {
 	struct repl_state alone = *next;
+	bool outranks;
 	int r;
 
 	if (next->sync_set.count > 1 || (node_names_equal(&next->sync_set, &ctx->repl.sync_set) &&
@@ -68,9 +85,11 @@ int sync_set_store(struct context *ctx, const struct repl_state *next)
 		r = sync_acknowledged_commits(ctx);
 	if (!r)
 		r = dual_authority_confirm_takeover(ctx);
-	outrank_absent_nodes(ctx, &alone);
+	outranks = outrank_absent_nodes(ctx, &alone);
 	if (!r)
 		r = context_write_repl_state(ctx, &alone);
+	if (!r && outranks && ctx->nodes.count > 2)
+		r = announce_next_revision(ctx);
 	if (!r)
 		dual_authority_pass(ctx, AUTHORITY_LOCAL);
 	return r;

@@ -256,6 +256,13 @@ void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char
 		copies->statedir_copy = *repl;
 }
 
+bool repl_state_needs_stored_copies(const struct repl_state_copies *copies)
+{
+	return copies->includes_stored_copies || !copies->attrd_copy.epoch ||
+	       copies->cib_option.epoch > copies->attrd_copy.epoch ||
+	       repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy);
+}
+
 /*
  * The CIB option names a later epoch than `latest`. Returns whether the other evidence shows that
  * this promotion never happened. A writable primary is evidence only while its state is announced:

@@ -158,6 +158,7 @@ struct repl_state_copies {
 	struct node_names attrd_up_to_date_nodes;   /* nodes that hold the announced version */
 	struct node_names nodes_with_statedir_copy; /* nodes that store a versioned copy */
 	struct node_names configured_nodes;
+	bool includes_stored_copies;	 /* even if the announced state seems to be the latest */
 	const char *known_writable_node; /* a node that is known to accept writes, or NULL */
 	bool no_local_copy;		 /* this node has stored no copy yet, as after an upgrade */
 };
@@ -167,6 +168,9 @@ void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *n
 				 const struct repl_state *repl);
 void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char *node,
 				    const struct repl_state *repl);
+
+/* Returns whether the other nodes' stored copies must be added before the latest state is selected. */
+bool repl_state_needs_stored_copies(const struct repl_state_copies *copies);
 
 /*
  * Returns the latest replication state. Its `freshness` says whether a later one may exist.

@@ -156,8 +156,7 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 		return r;
 	(void)repl_state_parse(&copies->cib_option, tools.list[0].output.data);
 	repl_store_parse_attributes(tools.list[1].output.data, copies, repl_state_copies_add_attrd);
-	if (copies->attrd_copy.epoch && copies->cib_option.epoch <= copies->attrd_copy.epoch &&
-	    !repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy))
+	if (!repl_state_needs_stored_copies(copies))
 		return 0;
 	return repl_store_read_attribute(store, "stored", copies, repl_state_copies_add_statedir);
 }
