@@ -133,6 +133,19 @@ int context_save_node_state(struct context *ctx, enum server_state state)
 			       ctx->config->datadir);
 }
 
+/*
+ * A quorum device lets one of two nodes start alone, and a node whose disk lists no other in sync would be elected.
+ * So the disk must list the other node before that can take over. This copy has the old revision, so that any
+ * announcement overrides it.
+ */
+static void save_admission_in_advance(const struct context *ctx, const struct repl_state *next)
+{
+	if (ctx->nodes.count == 2 && next->revision && next->epoch == ctx->repl.epoch &&
+	    next->sync_set.count > ctx->repl.sync_set.count)
+		(void)repl_state_save(ctx->call->instance,
+				      next); /* the next attempt logs a failure */
+}
+
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 {
 	const bool first = !ctx->repl.revision;
@@ -148,6 +161,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 	    !node_names_has_all(&ctx->same_repl_state_nodes, &ctx->partition_members)) {
 		struct repl_state written = *next;
 
+		save_admission_in_advance(ctx, next);
 		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members, &written);
 		if (r)
 			return r;

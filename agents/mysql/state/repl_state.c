@@ -259,7 +259,7 @@ void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char
 bool repl_state_needs_stored_copies(const struct repl_state_copies *copies)
 {
 	return copies->includes_stored_copies || !copies->attrd_copy.epoch ||
-	       copies->cib_option.epoch > copies->attrd_copy.epoch ||
+	       !repl_state_same_topology(&copies->cib_option, &copies->attrd_copy) ||
 	       repl_state_is_newer(&copies->statedir_copy, &copies->attrd_copy);
 }
 
