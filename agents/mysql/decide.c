@@ -526,6 +526,16 @@ static struct next_action decide_after_data_error(const struct instance_facts *f
 }
 
 /*
+ * Without the write fence, a primary that is cut off keeps running. If either node is wrongly declared fenced, no
+ * election counts what this replica acknowledges after it has reconnected.
+ */
+static bool may_reconnect_across_split(const struct instance_facts *f)
+{
+	return f->write_fence_is_off && f->receiver_connecting && f->watcher_answered &&
+	       !f->primary_reports_writable && !f->primary_reports_not_writable;
+}
+
+/*
  * Only Pacemaker's recurring monitor reconfigures replication. Probes and the watcher's monitors
  * also run in maintenance mode, where the administrator is in charge of the server.
  */
@@ -551,11 +561,8 @@ static struct next_action decide_replication_action(const struct instance_facts 
 	if (f->connection_is_silent && !f->primary_reports_writable)
 		return ACTION(STOP_RECEIVER,
 			      "the primary is gone, but its connection is still open");
-	/* Its state may be outdated: if it was wrongly declared fenced, no election counts what it acknowledges. */
-	if (f->lacks_quorum && f->receiver_connecting)
-		return ACTION(STOP_RECEIVER, "this node must not reconnect without quorum");
-	if (f->lacks_quorum)
-		return NO_ACTION;
+	if (may_reconnect_across_split(f))
+		return ACTION(STOP_RECEIVER, "the primary may be in another partition");
 	if (f->has_remote_primary && needs_to_follow_primary(f))
 		return ACTION(FOLLOW_PRIMARY, "the replica is not in sync with the primary");
 	if (f->dual_primary && needs_relay_log_replay(f))

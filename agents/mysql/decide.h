@@ -146,7 +146,7 @@ struct __attribute__((packed)) instance_facts {
 	bool primary_reports_not_writable;
 	bool primary_is_failing; /* so a receiver that has lost it is not at fault; only watchers know */
 	bool connection_is_silent; /* the receiver's, although the server considers it open */
-	bool lacks_quorum;
+	bool write_fence_is_off;
 
 	/* Only in the watcher's status: these are zero once an action has queried the server itself. */
 	bool status_shows_no_primary; /* primary_reports_not_writable */

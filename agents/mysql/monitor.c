@@ -234,7 +234,6 @@ int observe_instance(struct call *call, const void *config, void *observation)
 	o->primary_reports_not_writable = ctx->status.primary_reports_not_writable;
 	o->primary_reports_writable = ctx->status.primary_reports_writable;
 	o->connection_is_silent = ctx->status.connection_is_silent;
-	o->lacks_quorum = ctx->status.lacks_quorum;
 	o->full_copy_awaits_install = standby_awaits_full_copy(ctx) &&
 				      staging_has_complete_copy(config);
 	o->started_by_agent = process_started_by_agent(o->server_pid);

@@ -171,7 +171,7 @@ static void add_watcher(struct instance_facts *f, const struct observation *o)
 	f->primary_reports_writable = o->primary_reports_writable;
 	f->primary_reports_not_writable = o->primary_reports_not_writable;
 	f->connection_is_silent = o->connection_is_silent;
-	f->lacks_quorum = o->lacks_quorum;
+	f->write_fence_is_off = !o->ctx.config->write_fence;
 
 	f->status_shows_no_primary = status->primary_reports_not_writable;
 	f->repl_state_stale = status->repl_state_stale;

@@ -36,7 +36,6 @@ struct observation {
 	bool primary_reports_not_writable; /* according to the watchers, the recorded primary accepts no writes */
 	bool primary_reports_writable; /* according to them it does, whether or not this node can connect to it */
 	bool connection_is_silent; /* as in the watcher's status, which an action replaces with the server's */
-	bool lacks_quorum;			     /* likewise */
 	struct sync_set_facts notified_node_changes; /* instances that start or have stopped */
 	struct node_names nodes_to_promote;	     /* from a notification */
 

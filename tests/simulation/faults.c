@@ -298,15 +298,20 @@ struct faults faults_plan(void)
 	return faults;
 }
 
-/* After a wrong confirmation, a second split could give the outdated primary a majority. */
+/*
+ * A node whose fencing was confirmed wrongly knows nothing of what has happened since. A second split could give
+ * it a majority, and with two nodes, so could the loss of the other.
+ */
 static bool exceeds_guarantees(const struct faults *faults, const struct fault_type *kind)
 {
-	const bool splits = kind->inject == restart_switch ||
-			    (kind->effect == LOSES_NODE && kind->inject != node_power_off);
+	const bool cuts_power = kind->inject == node_power_off || kind->inject == cut_all_power;
+	const bool splits = !cuts_power &&
+			    (kind->effect == LOSES_NODE || kind->inject == restart_switch);
 
 	if (kind->effect == DAMAGES_DATA)
 		return faults->has_damaged_data;
-	return splits && faults->series == SERIES_WRONG_CONFIRMATION && faults->count;
+	return faults->series == SERIES_WRONG_CONFIRMATION && faults->count &&
+	       (splits || (cuts_power && world.setup.node_count == 2));
 }
 
 void faults_inject_next(struct faults *faults)

@@ -84,16 +84,13 @@ static void boot(struct node *node)
 
 /* Membership ----------------------------------------------------------------------------------- */
 
-/*
- * One of two nodes needs to reach the quorum device. With two_node, it needs to have seen the other node once. A
- * node whose fencing was confirmed wrongly gets no vote: without the other node, nothing can tell it about a failover.
- */
+/* One of two nodes needs to reach the quorum device. With two_node, it needs to have seen the other node once. */
 static bool has_quorum(const struct node *node, unsigned members)
 {
 	if (__builtin_popcount(members) > 1)
 		return true;
 	if (world.setup.has_quorum_device)
-		return world.now_ms >= node->isolated_until && !node->was_wrongly_confirmed;
+		return world.now_ms >= node->isolated_until;
 	return world.setup.node_count == 2 && node->membership.quorate;
 }
 
@@ -213,7 +210,6 @@ static void finish_fencing(struct node *requester, struct node *target)
 	if (world.confirms_fencing_wrongly && world.now_ms < target->isolated_until &&
 	    !target->membership.quorate) {
 		trace(target, "keeps running");
-		target->was_wrongly_confirmed = true;
 	} else {
 		node_power_off(target);
 		target->boots_at = world.now_ms + BOOT_MIN_MS + random_below(BOOT_SPREAD_MS);

@@ -200,7 +200,6 @@ static void add_cluster_state(const struct context *ctx, struct server_status *s
 							      &ctx->repl.sync_set);
 	}
 	status->freeze_sync_set = freezes_sync_set(self, &ctx->repl);
-	status->lacks_quorum = !self->membership.quorate;
 	status->quorum_unconfirmed_at_ms = self->watcher.isolation.unconfirmed_at_ms;
 	status->watcher_config_hash = config_replication_hash(ctx->call, ctx->config);
 }

@@ -153,7 +153,7 @@ struct private_attributes {
 struct node {
 	int index;
 	char name[4];
-	bool powered, was_wrongly_confirmed;
+	bool powered;
 	unsigned boot_count;
 	long long boots_at, isolated_until, port_blocked_until;
 	long long receives_late_until, applies_late_until, loses_acks_until;

@@ -34,7 +34,7 @@ enum {
 	STORAGE_BACK = 1 << 13,
 	SILENT = 1 << 14, /* the receiver's connection; combine it with DISCONNECTED */
 	PRIMARY_REPORTS = 1 << 15,
-	NO_QUORUM = 1 << 16,
+	NO_WRITE_FENCE = 1 << 16,
 	CONNECTING = 1 << 17, /* combine it with DISCONNECTED */
 };
 
@@ -78,6 +78,7 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 
 	*config = (struct mysql_config){.max_slave_lag = 3600,
 					.rejoin = REJOIN_AUTO,
+					.write_fence = !(facts & NO_WRITE_FENCE),
 					.resync = facts & NO_RESYNC ? RESYNC_NONE :
 								      RESYNC_MARIABACKUP};
 	*call = (struct call){.action = "monitor", .promotable = true};
@@ -99,7 +100,6 @@ static void describe(struct observation *o, struct call *call, struct mysql_conf
 									  STORAGE_OK,
 				  .started_by_agent = true,
 				  .connection_is_silent = facts & SILENT,
-				  .lacks_quorum = facts & NO_QUORUM,
 				  .primary_reports_writable = facts & PRIMARY_REPORTS,
 				  .watcher_answered = !(facts & UNWATCHED),
 				  .may_vote = true};
@@ -184,11 +184,10 @@ static const struct row monitors[] = {
 	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
 	{"silent connection to a running primary", TRIGGER_MONITOR, DISCONNECTED | SILENT | PRIMARY_REPORTS,
 	 ROLE_STANDBY_DEGRADED, .actions = {ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
-	{"reconnecting without quorum", TRIGGER_MONITOR, DISCONNECTED | CONNECTING | NO_QUORUM, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
-	{"stopped receiver without quorum", TRIGGER_MONITOR, DISCONNECTED | NO_QUORUM, ROLE_STANDBY_DEGRADED,
-	 .actions = {ACTION_READ_REPL_STATE}},
-	{"working receiver without quorum", TRIGGER_MONITOR, NO_QUORUM, ROLE_STANDBY, .actions = {ACTION_NONE}},
+	{"reconnecting across a split", TRIGGER_MONITOR, DISCONNECTED | CONNECTING | NO_WRITE_FENCE,
+	 ROLE_STANDBY_DEGRADED, .actions = {ACTION_READ_REPL_STATE, ACTION_STOP_RECEIVER}},
+	{"reconnecting within the partition", TRIGGER_MONITOR, DISCONNECTED | CONNECTING | NO_WRITE_FENCE | PRIMARY_REPORTS,
+	 ROLE_STANDBY_DEGRADED, .actions = {ACTION_READ_REPL_STATE, ACTION_MARK_PROMOTABLE}},
 	{"unreplayed relay log", TRIGGER_MONITOR, RESTARTED, ROLE_STANDBY_DEGRADED,
 	 {ACTION_READ_REPL_STATE, ACTION_FOLLOW_PRIMARY, ACTION_APPLY_RELAY_LOG, ACTION_CHECK_PROMOTABLE},
 	 FOLLOW_NOT_READY, "unelectable"},

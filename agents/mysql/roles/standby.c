@@ -141,6 +141,22 @@ static bool may_acknowledge_commits(const struct context *ctx)
 	       node_names_has(&ctx->repl.ack_nodes, ctx->local_node);
 }
 
+/*
+ * Without the write fence, a primary in another partition is still writable, and this node's state may be outdated.
+ * A notification comes from the partition that has just promoted it.
+ */
+static int require_primary_in_partition(struct context *ctx, const struct config_node *primary)
+{
+	if (ctx->config->write_fence || ctx->policy.is_urgent)
+		return 0;
+	if (!context_require_quorum(ctx) && node_names_has(&ctx->partition_members, primary->name))
+		return 0;
+	return context_fail(
+		ctx, -EAGAIN,
+		"not replicating from %s: it is not in a partition with quorum together with this node",
+		primary->name);
+}
+
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,
 				struct server_status *ret_status)
 {
@@ -534,8 +550,10 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 {
 	AUTO_STATUS struct server_status theirs = {.lag_s = 0};
 	const struct server_status *status = &ctx->status;
-	int r = follow_query_primary(ctx, primary, &theirs);
+	int r = require_primary_in_partition(ctx, primary);
 
+	if (!r)
+		r = follow_query_primary(ctx, primary, &theirs);
 	if (!r)
 		r = dual_conflict_require_resolution(ctx, &theirs);
 	if (!r)

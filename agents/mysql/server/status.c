@@ -571,7 +571,6 @@ static const struct status_field {
 	STATUS_FIELD(FIELD_TYPE_GTID_SET, logged_gtids),
 	STATUS_FIELD(FIELD_TYPE_TEXT, server_id_or_uuid),
 	STATUS_FIELD(FIELD_TYPE_NUMBER, quorum_unconfirmed_at_ms),
-	STATUS_FIELD(FIELD_TYPE_BOOL, lacks_quorum),
 };
 
 static void status_print_field(enum status_field_type kind, const void *member, struct buf *text)

@@ -90,7 +90,6 @@ struct server_status {
 	bool primary_reports_not_writable; /* the primary in the replication state accepts no writes */
 	bool primary_reports_writable; /* it reports that it does; both are false without its report */
 	bool no_other_server_reported; /* the other watchers are gone, or their servers are down */
-	bool lacks_quorum;	       /* Corosync reports quorate=0 */
 	bool applier_stalled;	       /* the applier has a backlog and makes no progress */
 	long long source_silent_ms;    /* since the last event or heartbeat from the source */
 	bool connection_is_silent; /* the server shows as `receiving` what this status shows as connecting */

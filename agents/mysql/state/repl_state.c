@@ -250,10 +250,15 @@ void repl_state_copies_add_attrd(struct repl_state_copies *copies, const char *n
 void repl_state_copies_add_statedir(struct repl_state_copies *copies, const char *node,
 				    const struct repl_state *repl)
 {
+	struct repl_state *latest = &copies->statedir_copy;
+
 	if (repl->revision)
 		(void)node_names_add(&copies->nodes_with_statedir_copy, node);
-	if (repl_state_is_newer(repl, &copies->statedir_copy))
-		copies->statedir_copy = *repl;
+	/* Only an admission that was saved in advance differs from the other copies of its revision. */
+	if (repl_state_is_newer(repl, latest) ||
+	    (repl->revision && !repl_state_is_newer(latest, repl) &&
+	     repl->sync_set.count > latest->sync_set.count))
+		*latest = *repl;
 }
 
 bool repl_state_needs_stored_copies(const struct repl_state_copies *copies)

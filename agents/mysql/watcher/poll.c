@@ -723,7 +723,6 @@ static void add_cluster_state_to_status(struct watcher *w)
 		peer_reports_max_epoch(&w->reports) > s->datadir_state.repl.epoch ||
 		(primary && !node_names_equal(&primary->report.sync_set, &s->repl.sync_set));
 	health_add_to_status(w, &s->status);
-	s->status.lacks_quorum = watcher_lacks_quorum(w);
 	s->status.quorum_unconfirmed_at_ms = w->write_fence.isolation.unconfirmed_at_ms;
 	s->status.login = w->audit.login;
 	(void)STR_CONCAT(s->status.setting_problem, w->audit.setting_problem);

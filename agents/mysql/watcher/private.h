@@ -413,7 +413,6 @@ void write_fence_enforce(struct watcher *w);
 /* Returns whether writes are being stopped, or may be at any moment because quorum is unconfirmed. */
 bool write_fence_is_imminent(const struct watcher *w);
 bool write_fence_was_isolated(const struct watcher *w);
-bool watcher_lacks_quorum(const struct watcher *w); /* only if Corosync says so */
 
 /* Compares the epoch that a poll has just read with the other nodes', and takes a step. */
 void write_fence_on_poll_done(struct watcher *w);

@@ -155,22 +155,17 @@ bool write_fence_was_isolated(const struct watcher *w)
 	return isolation_is_recent(&w->write_fence.isolation, clock_ms(CLOCK_MONOTONIC));
 }
 
-bool watcher_lacks_quorum(const struct watcher *w)
-{
-	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
-
-	return quorum && quorum->connected && !quorum->quorate;
-}
-
 void write_fence_enforce(struct watcher *w)
 {
+	const struct quorum_status *quorum = w->quorum ? quorum_status(w->quorum) : NULL;
 	struct write_fence *f = &w->write_fence;
 	const long long since = f->stopping_writes_since_ms;
 	const struct write_fence_facts facts = {
 		.writable = server_is_writable(w),
 		.may_trigger = write_fence_is_armed(w),
 		.quorum_confirmed = w->quorum && quorum_is_confirmed(w->quorum),
-		.quorum_lost = f->corosync_gone || watcher_lacks_quorum(w),
+		.quorum_lost = f->corosync_gone ||
+			       (quorum && quorum->connected && !quorum->quorate),
 		.quorum_grace_expired = w->quorum && quorum_grace_is_expired(w->quorum),
 		.primary_replaced = f->primary_replaced,
 		.stop_writes_elapsed_ms = since < 0 ? -1 : clock_ms(CLOCK_MONOTONIC) - since,
