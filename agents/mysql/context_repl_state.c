@@ -146,21 +146,26 @@ static void save_admission_in_advance(const struct context *ctx, const struct re
 				      next); /* the next attempt logs a failure */
 }
 
+static bool states_differ(const struct repl_state *a, const struct repl_state *b)
+{
+	return !repl_state_same_topology(a, b) || a->revision != b->revision ||
+	       strcmp(a->promotion_min_position, b->promotion_min_position) ||
+	       a->promotion_min_transactions != b->promotion_min_transactions ||
+	       strcmp(a->disabled_events, b->disabled_events) || a->conflict != b->conflict;
+}
+
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 {
-	const bool first = !ctx->repl.revision;
+	const bool first = !ctx->repl.revision, changes = first || states_differ(next, &ctx->repl);
 	int r = context_require_latest_repl_state(ctx);
 
 	if (r)
 		return r;
-	if (!repl_state_same_topology(next, &ctx->repl) ||
-	    strcmp(next->promotion_min_position, ctx->repl.promotion_min_position) ||
-	    next->promotion_min_transactions != ctx->repl.promotion_min_transactions ||
-	    strcmp(next->disabled_events, ctx->repl.disabled_events) ||
-	    next->conflict != ctx->repl.conflict ||
-	    !node_names_has_all(&ctx->same_repl_state_nodes, &ctx->partition_members)) {
+	if (changes || !node_names_has_all(&ctx->same_repl_state_nodes, &ctx->partition_members)) {
 		struct repl_state written = *next;
 
+		/* A repetition keeps its revision, so that a member that misses it in a split is still current. */
+		written.revision += changes;
 		save_admission_in_advance(ctx, next);
 		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members, &written);
 		if (r)

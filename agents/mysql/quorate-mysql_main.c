@@ -182,6 +182,7 @@ static int force_election_write_state(const struct repl_store *store,
 	 */
 	if (before->freshness != FRESHNESS_CURRENT)
 		next->epoch += FORCE_ELECTION_EPOCH_GAP;
+	next->revision++;
 	if (!r)
 		r = repl_store_write_attrd(store, &members, next);
 	return r ? r : repl_store_write_cib_option(store, next);

@@ -171,7 +171,7 @@ static const struct fault_type {
 	{"the network fails, and fencing is confirmed wrongly", isolate_and_confirm_fencing,
 	 LOSES_REDUNDANCY, 0},
 	{"the switch restarts, and its ports return together", restart_switch_evenly,
-	 LOSES_REDUNDANCY, 0},
+	 KEEPS_REDUNDANCY, 0},
 	{"the network returns", end_isolation_and_delay_others, LOSES_REDUNDANCY, 0},
 	{"the switch restarts", restart_switch, LOSES_REDUNDANCY, 4},
 	{"all nodes lose power", cut_all_power, LOSES_REDUNDANCY, 3},
@@ -206,7 +206,7 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 	if (faults->series == SERIES_ABSENT_REPLICA)
 		return find_kind(absent_replica[faults->count]);
 	if (faults->series == SERIES_SWITCH_RESTART)
-		return find_kind(restart_switch_evenly);
+		return find_kind(faults->count ? node_power_off : restart_switch_evenly);
 	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
 		return find_kind(isolate_and_confirm_fencing);
 	if (faults->series == SERIES_SHORT_SPLIT)
@@ -228,12 +228,23 @@ static struct node *random_node(void)
 	return &world.nodes[random_below((unsigned)world.setup.node_count)];
 }
 
+static void await_end_of_common_outage(void)
+{
+	const long long limit = world.common_outage_ends_at + MILESTONE_TIMEOUT_MS;
+
+	while (!cluster_is_healthy() && sim_await_change(limit))
+		continue;
+	world.common_outage_ends_at = 0;
+}
+
 /* Returns the node whose step has ended the wait, or NULL. */
 static struct node *await_moment(const struct faults *faults)
 {
 	struct node *node = NULL;
 
-	if (faults->count && faults->series == SERIES_ABSENT_REPLICA)
+	if (faults->count && faults->series == SERIES_SWITCH_RESTART)
+		await_end_of_common_outage();
+	else if (faults->count && faults->series == SERIES_ABSENT_REPLICA)
 		sim_sleep(random_below(8000));
 	else if (faults->count && faults->series == SERIES_FAILOVERS)
 		node = sim_await_milestone(random_percent(70) ? MILESTONE_STATE_ANNOUNCED :
@@ -285,7 +296,7 @@ struct faults faults_plan(void)
 		faults.planned_count = 3;
 	} else if (world.setup.disables_write_fence && random_percent(10)) {
 		faults.series = SERIES_SWITCH_RESTART;
-		faults.planned_count = 1;
+		faults.planned_count = 1 + (int)random_below(2);
 	} else if (world.setup.disables_write_fence && random_percent(15)) {
 		faults.series = SERIES_WRONG_CONFIRMATION;
 	} else if (world.setup.node_count == 3 && random_percent(25)) {
@@ -299,19 +310,17 @@ struct faults faults_plan(void)
 }
 
 /*
- * A node whose fencing was confirmed wrongly knows nothing of what has happened since. A second split could give
- * it a majority, and with two nodes, so could the loss of the other.
+ * A node whose fencing was confirmed wrongly knows nothing of what has happened since. The loss of another node
+ * could give it a majority without any node that does.
  */
 static bool exceeds_guarantees(const struct faults *faults, const struct fault_type *kind)
 {
-	const bool cuts_power = kind->inject == node_power_off || kind->inject == cut_all_power;
-	const bool splits = !cuts_power &&
-			    (kind->effect == LOSES_NODE || kind->inject == restart_switch);
+	const bool loses_node = kind->effect == LOSES_NODE || kind->inject == restart_switch ||
+				kind->inject == cut_all_power;
 
 	if (kind->effect == DAMAGES_DATA)
 		return faults->has_damaged_data;
-	return faults->series == SERIES_WRONG_CONFIRMATION && faults->count &&
-	       (splits || (cuts_power && world.setup.node_count == 2));
+	return loses_node && faults->series == SERIES_WRONG_CONFIRMATION && faults->count;
 }
 
 void faults_inject_next(struct faults *faults)

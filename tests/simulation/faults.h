@@ -8,8 +8,8 @@
 enum fault_series {
 	SERIES_ANY,
 	SERIES_FAILOVERS, /* each primary crashes just after a step of the protocol, and the last loses power */
-	SERIES_SHORT_SPLIT,	   /* the nodes meet again while fencing is pending */
-	SERIES_SWITCH_RESTART,	   /* all ports return together, so nothing may change */
+	SERIES_SHORT_SPLIT, /* the nodes meet again while fencing is pending */
+	SERIES_SWITCH_RESTART, /* all ports return together, so nothing may change; the primary may be lost afterwards */
 	SERIES_WRONG_CONFIRMATION, /* a node is cut off and declared fenced; other faults follow */
 	SERIES_ABSENT_REPLICA, /* it is not fenced, misses the primary's restart, and returns while the other lags */
 };

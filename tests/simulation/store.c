@@ -14,7 +14,9 @@ static void read_attributes(const struct node *viewer, struct repl_state_copies 
 	FOR_EACH_NODE(node) {
 		const struct private_attributes *attributes = &node->attributes;
 
-		if (!node_is_member(viewer, node))
+		/* While Corosync waits for a quorum device, only pacemaker-attrd knows that the node is lost. */
+		if (!node_is_member(viewer, node) ||
+		    (world.setup.has_quorum_device && !nodes_are_linked(viewer, node)))
 			continue;
 		if (stored && attributes->stored.epoch)
 			repl_state_copies_add_statedir(copies, node->name, &attributes->stored);
@@ -65,7 +67,6 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 {
 	size_t delivered = 0;
 
-	repl->revision++;
 	repl->freshness = FRESHNESS_CURRENT;
 	if (fail_without_power(store) || !membership_await_stable(store->deadline))
 		return fault_set(store->fault, FAULT_TIMEOUT, -ETIMEDOUT, "no confirmation");

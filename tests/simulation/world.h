@@ -229,7 +229,7 @@ struct world {
 	long long fencing_fails_until;
 	bool confirms_fencing_wrongly; /* the next target keeps running */
 	long long
-		common_outage_ends_at; /* if that is the only fault of this history, otherwise 0 */
+		common_outage_ends_at; /* while that is the only fault of this history, otherwise 0 */
 	bool holds_nodes_off;
 	int address_node;
 	bool address_is_admitted;

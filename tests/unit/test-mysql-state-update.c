@@ -75,6 +75,7 @@ static int update(const char *quorum, const char *shown)
 	assert_int_equal(repl_state_parse(&delivered, shown), 0);
 	delivered.revision = own.revision + 1;
 	r = query_partition_members(&store, &preferred, &members);
+	own.revision++;
 	return r ? r : repl_store_write_attrd(&store, &members, &own);
 }
 

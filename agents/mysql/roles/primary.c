@@ -297,8 +297,10 @@ static void primary_read_watcher_reports(struct context *ctx, struct sync_set_fa
 	node_names_remove(&unlisted, EXTERNAL_REPLICA_NAME);
 	if (!count)
 		return; /* the local watcher did not answer, so nothing is known about the others */
+	facts->stopped_nodes = facts->nodes_unable_to_ack;
 	for (size_t i = 0; i < count; i++) {
 		node_names_remove(&unlisted, reports[i].vote.node);
+		node_names_remove(&facts->stopped_nodes, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
 		if (reports[i].state == STATE_REPLICATING) /* whatever a notification has said */
@@ -378,17 +380,20 @@ static bool was_write_fenced(const struct context *ctx)
 }
 
 /*
- * The same is true of a primary that has kept running without quorum, unless all other nodes are down. A notification
- * does not prove that: with no-quorum-policy=freeze, Pacemaker announces the stop of nodes that it has not fenced.
+ * The same is true of a primary that has kept running without quorum, unless each other node is down, or is a member
+ * on which Pacemaker has stopped the instance. It does that only when no fencing is pending. With
+ * no-quorum-policy=freeze, it also announces the stop of lost nodes, so a notification is no proof.
  */
-static bool may_be_fenced_after_isolation(struct context *ctx)
+static bool may_be_fenced_after_isolation(struct context *ctx, const struct sync_set_facts *facts)
 {
 	if (!watcher_client_query_bool(ctx->call, QUERY_RECENTLY_ISOLATED))
 		return false;
 	for (size_t i = 0; i < ctx->nodes.count; i++) {
 		const char *node = ctx->nodes.nodes[i].name;
+		const bool was_stopped = node_names_has(&facts->stopped_nodes, node) &&
+					 node_names_has(&ctx->partition_members, node);
 
-		if (!strcmp(node, ctx->local_node) ||
+		if (!strcmp(node, ctx->local_node) || was_stopped ||
 		    pacemaker_node_is_down(node, &ctx->deadline) == PACEMAKER_YES)
 			continue;
 		context_log(
@@ -411,10 +416,10 @@ static int primary_confirm_membership(struct context *ctx, struct sync_set_facts
 
 	pacemaker_await_stable_membership(&ctx->deadline);
 	r = primary_observe_membership(ctx, facts);
-	facts->fencing_is_pending = !r &&
-				    (was_write_fenced(ctx) || may_be_fenced_after_isolation(ctx) ||
-				     must_await_fencing(ctx) ||
-				     lost_peer_may_take_over(ctx, facts, &earlier_members));
+	facts->fencing_is_pending =
+		!r &&
+		(was_write_fenced(ctx) || may_be_fenced_after_isolation(ctx, facts) ||
+		 must_await_fencing(ctx) || lost_peer_may_take_over(ctx, facts, &earlier_members));
 	return r;
 }
 

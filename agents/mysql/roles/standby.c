@@ -147,14 +147,20 @@ static bool may_acknowledge_commits(const struct context *ctx)
  */
 static int require_primary_in_partition(struct context *ctx, const struct config_node *primary)
 {
+	const long long epoch = ctx->repl.epoch;
+	int r;
+
 	if (ctx->config->write_fence || ctx->policy.is_urgent)
 		return 0;
-	if (!context_require_quorum(ctx) && node_names_has(&ctx->partition_members, primary->name))
-		return 0;
-	return context_fail(
-		ctx, -EAGAIN,
-		"not replicating from %s: it is not in a partition with quorum together with this node",
-		primary->name);
+	if (context_require_quorum(ctx) || !node_names_has(&ctx->partition_members, primary->name))
+		return context_fail(
+			ctx, -EAGAIN,
+			"not replicating from %s: it is not in a partition with quorum together with this node",
+			primary->name);
+	r = context_read_repl_state(ctx); /* the nodes may just have met */
+	if (r || ctx->repl.epoch == epoch)
+		return r;
+	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 }
 
 static int follow_query_primary(struct context *ctx, const struct config_node *primary,

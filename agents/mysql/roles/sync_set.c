@@ -55,15 +55,15 @@ static bool outrank_absent_nodes(const struct context *ctx, struct repl_state *n
 
 /*
  * With three nodes, the one that has left may have outranked another, and reached the same revision. Only a node
- * that still has quorum gets the next one.
+ * that still has quorum gets a later one.
  */
 static int announce_next_revision(struct context *ctx)
 {
-	const struct repl_state same = ctx->repl;
+	struct repl_state next = ctx->repl;
 	const int r = context_require_quorum(ctx);
 
-	ctx->same_repl_state_nodes.count = 0;
-	return r ? r : context_write_repl_state(ctx, &same);
+	next.revision++;
+	return r ? r : context_write_repl_state(ctx, &next);
 }
 
 int sync_set_store(struct context *ctx, const struct repl_state *next)

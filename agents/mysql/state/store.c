@@ -222,7 +222,6 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 	char name[REPL_ATTRIBUTE_NAME_MAX];
 	int r;
 
-	repl->revision++;
 	repl->freshness = FRESHNESS_CURRENT;
 	repl_state_print_full(repl, &text);
 	(void)repl_store_attribute_name(store, "current", name);

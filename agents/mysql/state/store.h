@@ -35,8 +35,8 @@ int repl_store_read_copies(const struct repl_store *store, struct repl_state_cop
 int repl_store_read_latest(const struct repl_store *store, struct repl_state *ret_repl);
 
 /*
- * Increments the revision and sets the state as a private node attribute of every node in
- * `members`. Returns after pacemaker-attrd has applied all of these updates.
+ * Sets the state as a private node attribute of every node in `members`. A changed state needs a
+ * higher revision. Returns after pacemaker-attrd has applied all of these updates.
  */
 int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
 			   struct repl_state *repl);

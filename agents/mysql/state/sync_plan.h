@@ -21,6 +21,7 @@ struct sync_set_facts {
 	bool fencing_is_pending;  /* two nodes have met again, but one may still be fenced */
 
 	struct node_names nodes_unable_to_ack; /* cannot acknowledge before its next start */
+	struct node_names stopped_nodes;       /* of those, the ones whose watcher is gone */
 	struct node_names starting_nodes;      /* about to be started by Pacemaker */
 	struct node_names running_nodes;       /* its server is running, or may be */
 	struct node_names server_down_nodes;   /* its watcher sees no server */
