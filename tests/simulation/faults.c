@@ -311,15 +311,20 @@ struct faults faults_plan(void)
 
 /*
  * A node whose fencing was confirmed wrongly knows nothing of what has happened since. The loss of another node
- * could give it a majority without any node that does.
+ * could give it a majority without any node that does. Without fencing, nothing is guaranteed for a split that
+ * interrupts a recovery.
  */
 static bool exceeds_guarantees(const struct faults *faults, const struct fault_type *kind)
 {
 	const bool loses_node = kind->effect == LOSES_NODE || kind->inject == restart_switch ||
 				kind->inject == cut_all_power;
+	const bool splits = loses_node && kind->inject != node_power_off &&
+			    kind->inject != cut_all_power;
 
 	if (kind->effect == DAMAGES_DATA)
 		return faults->has_damaged_data;
+	if (world.setup.fencing == FENCING_DISABLED)
+		return splits && faults->count;
 	return loses_node && faults->series == SERIES_WRONG_CONFIRMATION && faults->count;
 }
 
