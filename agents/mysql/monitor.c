@@ -265,6 +265,9 @@ static int do_start_watcher(struct observation *o)
 {
 	struct call *call = o->ctx.call;
 
+	/* A watcher that died before it had stopped the writes must not keep commits waiting forever. */
+	if (!o->watcher_answered && !o->ctx.status.read_only)
+		run_record_update(call, write_fenced, false);
 	if (o->watcher_config_stale ? watcher_client_replace_daemon(call) :
 				      watcher_client_ensure_running(call))
 		o->watcher_start_fault = call->fault;

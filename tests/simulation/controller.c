@@ -146,7 +146,7 @@ static unsigned choose_primaries(const struct node *controller)
 				best_rank = rank;
 			}
 		}
-		if (best != NO_NODE)
+		if (best > NO_NODE)
 			chosen |= 1U << best;
 	}
 	return chosen;

@@ -37,7 +37,8 @@ int dual_authority_yield(struct context *ctx, bool takeover_is_slow);
 
 /*
  * Call it just before this node stores that it continues alone. After a stall, the other primary may have decided
- * the same while this one applied its backlog or waited for the network. Fails if this node must give way.
+ * the same while this one applied its backlog or waited for the network. Pacemaker may also promote both
+ * nodes together. Fails if this node must give way.
  */
 int dual_authority_confirm_takeover(struct context *ctx);
 

@@ -213,14 +213,17 @@ int dual_authority_confirm_takeover(struct context *ctx)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
 	const struct repl_state before = ctx->repl;
+	const bool writable = !ctx->status.read_only;
 	int r = 0;
 
-	if (!dual_primary_facts(ctx).writable ||
-	    !node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name) ||
-	    (query_peer_report(ctx, &report) && report.state != STATE_PRIMARY))
+	if (!context_is_dual_primary(ctx) ||
+	    !node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name))
 		return 0;
-	pacemaker_await_stable_membership(&ctx->deadline);
-	if (ctx->dual.authority == AUTHORITY_PEER)
+	if (writable && query_peer_report(ctx, &report) && report.state != STATE_PRIMARY)
+		return 0;
+	if (writable)
+		pacemaker_await_stable_membership(&ctx->deadline);
+	if (writable && ctx->dual.authority == AUTHORITY_PEER)
 		r = dual_authority_yield(ctx, false);
 	if (!r)
 		r = context_read_repl_state(ctx);

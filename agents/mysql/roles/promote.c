@@ -15,6 +15,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cluster/pacemaker.h"
 #include "mysql/copy/staging.h"
 #include "mysql/roles/dual.h"
 #include "mysql/state/peer_report.h"
@@ -706,6 +707,20 @@ static int require_no_split(struct context *ctx)
 			    ctx->local_node);
 }
 
+/* Pacemaker promotes only after fencing, but a monitor that completes a promotion can run during a later split. */
+static int require_finished_fencing(struct context *ctx)
+{
+	const char *peer;
+
+	if (!promote_is_pending(ctx) || ctx->nodes.count != 2 || ctx->partition_members.count > 1)
+		return 0;
+	peer = dual_primary_peer(ctx)->name;
+	if (pacemaker_fencing_is_unsettled(peer, ctx->local_node, &ctx->deadline) != PACEMAKER_YES)
+		return 0;
+	return context_fail(ctx, -EINPROGRESS, "the promotion waits until %s has been fenced",
+			    peer);
+}
+
 static int promote_by_election(struct context *ctx, struct promotion_timing *timing)
 {
 	AUTO_VOTES struct votes votes = {.count = 0};
@@ -730,6 +745,8 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	promotion_timing_end_phase(timing, "drain");
 	if (!r)
 		r = require_no_split(ctx);
+	if (!r)
+		r = require_finished_fencing(ctx);
 	if (!r)
 		r = promote_start_epoch(ctx, &votes);
 	if (!r)
