@@ -60,6 +60,7 @@ VERSION := $(shell ./version)
 ifeq ($(origin CC),default)
 CC := gcc
 endif
+CLANG ?= clang-22
 PKG_CONFIG ?= pkg-config
 INSTALL ?= install
 # Unwind tables are mapped into every monitor; debuggers use the frame information of -g instead.
@@ -79,7 +80,9 @@ endif
 # Fortified functions bypass the sanitizers, so a build uses one or the other.
 HARDEN := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer,\
 	-D_FORTIFY_SOURCE=2) -fstack-protector-strong -fPIE
-ALL_CFLAGS = -std=gnu11 -Icommon -Iagents -Ifence -D_GNU_SOURCE -DLIBEXECDIR='"$(LIBEXECDIR)"' \
+# Structures are compared, stored and sent as bytes, so an initializer must clear their padding and the rest of a union. Clang's do.
+ZERO_PADDING := $(if $(findstring clang,$(CC)),,-fzero-init-padding-bits=all)
+ALL_CFLAGS = -std=gnu23 $(ZERO_PADDING) -Icommon -Iagents -Ifence -D_GNU_SOURCE -DLIBEXECDIR='"$(LIBEXECDIR)"' \
 	$(PKG_CFLAGS) $(CPPFLAGS) \
 	-ffunction-sections -fdata-sections $(WARNINGS) $(HARDEN) $(CFLAGS)
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now -Wl,--as-needed -Wl,--gc-sections \
@@ -225,7 +228,7 @@ check-fuzz: $(FUZZ:%=$(B)/tests/fuzz/%) ## replay the corpora of the fuzz target
 check-cluster: all $(call programs,cluster lab) $(PRELOADS) ## test the agents in three-node test clusters (root)
 	$(Q)tests/run cluster
 check-long: all objects $(call programs,host lab) $(PRELOADS) ## run cloud fault injection, repeated failovers (ROUNDS=8), fuzzers and analyzers (root)
-	+$(Q)! command -v clang >/dev/null || $(make_fuzzers)
+	+$(Q)! command -v $(CLANG) >/dev/null || $(make_fuzzers)
 	$(Q)tests/run long
 check-san: ## run the unit and host tests and the fuzz corpora under ASan and UBSan
 	$(Q)$(MAKE) --no-print-directory SAN=address,undefined check-san-built
@@ -238,7 +241,7 @@ san-unit-programs:
 check-san-built: san-programs
 	$(Q)tests/run --tier quick,check,ci $(SAN_SUITES)
 
-make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=clang SAN=fuzzer-no-link,address,undefined fuzzers
+make_fuzzers = $(MAKE) --no-print-directory B=build/fuzz CC=$(CLANG) SAN=fuzzer-no-link,address,undefined fuzzers
 
 # Clang's continuous mode (%c) maps the counters from a file. Unlike gcov's, they survive SIGKILL, _exit, exec and a change
 # of user, and the path is compiled in, so that no environment variable is needed.
@@ -247,7 +250,7 @@ COVERAGE_FLAGS = -fcoverage-mapping -fprofile-instr-generate=$(abspath $(B))/cov
 TESTS ?= $$(tests/run --list mysql rsync | awk '$$2 ~ /^(host|cluster)\// { print $$2 }')
 .PHONY: coverage coverage-programs
 coverage-programs:
-	$(Q)$(MAKE) --no-print-directory B=$(B)/coverage CC=clang DEVELOPER=0 CPPFLAGS='$(COVERAGE_FLAGS)' all lab-programs \
+	$(Q)$(MAKE) --no-print-directory B=$(B)/coverage CC=$(CLANG) DEVELOPER=0 CPPFLAGS='$(COVERAGE_FLAGS)' all lab-programs \
 		$(patsubst $(B)/%,$(B)/coverage/%,$(call programs,host cluster))
 coverage: coverage-programs ## report which destructive code the host and cluster tests reach; TESTS= selects them (root, clang, llvm)
 	$(Q)rm -rf $(B)/coverage/profiles
@@ -263,7 +266,7 @@ analyze: ## run static analysis on every file, and record the commit as the base
 SECONDS ?= 30
 # Bash would start its timer of the same name at this value, in every test.
 unexport SECONDS
-fuzz: ## run libFuzzer on each fuzz target for SECONDS=30 (needs clang)
+fuzz: ## run libFuzzer on each fuzz target for SECONDS=30 (needs clang 22)
 	+$(Q)$(make_fuzzers)
 	$(Q)tests/fuzz/run $(SECONDS)
 fuzzers: $(FUZZ:%=$(B)/%)
@@ -390,6 +393,8 @@ link = $(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@
 
 # Records the flags, so that changing DEVELOPER, CC or CFLAGS triggers a rebuild.
 $(B)/flags: FORCE
+	@printf '#if __GNUC__ < 16 && __clang_major__ < 22\n#error\n#endif\n' | $(CC) -E - >/dev/null 2>&1 || \
+		{ echo '$(CC) is not GCC 16 or later: set CC, or see "The compiler" in docs/platforms.md' >&2; exit 1; }
 	@test -z '$(PKGS)' || $(PKG_CONFIG) --exists $(PKGS) || echo 'a package is missing: `make build-deps` installs it' >&2
 	@mkdir -p $(@D); f='$(subst ','\'',$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS))'; \
 	test "$$f" = "$$(cat $@ 2>/dev/null)" || printf '%s\n' "$$f" >$@
@@ -497,7 +502,6 @@ $(B)/tests/unit/test-mysql-simulation: private ALL_LDFLAGS += $(SIMULATION_LDFLA
 $(B)/mutants/%: $(B)/mutants/%.c FORCE
 	$(Q)$(link) -w $(SIMULATION_LDFLAGS) $< $(O)/tests/unit/test-mysql-simulation.o \
 		$(call test_libs,tests/unit/test-mysql-simulation.c)
-$(O)/cli/migrate/stock_script.o: cli/migrate/stock_steps.sh
 $(O)/cli/%.o $(O)/readyd/%.o $(O)/tests/%.o: private ALL_CFLAGS += -I.
 
 $(call programs,unit host conformance cluster kernel lab bench): $(B)/%: $(O)/%.o \
@@ -515,7 +519,7 @@ $(filter-out %/ipvs.so,$(PRELOADS)): $(B)/flags
 $(PRELOADS): $(B)/%.so: %.c
 	$(call say,CC,$<)
 	@mkdir -p $(@D)
-	$(Q)$(CC) -std=gnu11 -Icommon -D_GNU_SOURCE $(WARNINGS) -O2 -g -shared -fPIC -Wl,-z,now $(PRELOAD_FLAGS) -o $@ $(filter %.c,$^)
+	$(Q)$(CC) -std=gnu23 $(ZERO_PADDING) -Icommon -D_GNU_SOURCE $(WARNINGS) -O2 -g -shared -fPIC -Wl,-z,now $(PRELOAD_FLAGS) -o $@ $(filter %.c,$^)
 
 $(FUZZ:%=$(B)/tests/fuzz/%): $(B)/%: $(O)/%.o $(O)/tests/fuzz/replay.o $$(call test_archives,$$*.c) | $(VERSION_O)
 	$(call say,LINK,$@)

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* Returns the code (ocf/degraded_code.h) for a text in RESOURCE-degraded, or NULL. */
 const char *legacy_degraded_code(const char *text);
 

@@ -200,7 +200,7 @@ static void report_link_down(const struct network *network, const struct nlmsghd
 
 static void read_events(struct network *network)
 {
-	unsigned char bytes[NETLINK_BUFFER_SIZE] __attribute__((aligned(NLMSG_ALIGNTO)));
+	alignas(NLMSG_ALIGNTO) unsigned char bytes[NETLINK_BUFFER_SIZE];
 	bool is_relevant = false, changes_addresses = false;
 	ssize_t length;
 

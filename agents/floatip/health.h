@@ -4,8 +4,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "cloud/address.h"
 #include "ocf/role.h"
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <errno.h>
-#include <stdbool.h>
 
 #include "base/inet.h"
 #include "ocf/param.h"

@@ -2,7 +2,6 @@
 /* Derives a monitor's result from its observations. The functions do no I/O. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "daemon/daemon_ctl.h"

@@ -14,8 +14,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/fault.h"
 #include "lvs/ipvs.h"
 

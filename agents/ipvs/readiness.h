@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "ocf/readiness_report.h"
 
 struct call;

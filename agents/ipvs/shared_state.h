@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "lvs/ipvs_change.h"
 
 struct call;

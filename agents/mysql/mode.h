@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct replication_mode {
 	/*
 	 * Only one server creates GTIDs in an epoch. Of two positions, one therefore contains the other;

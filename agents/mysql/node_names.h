@@ -2,7 +2,6 @@
 /* A list of cluster node names. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/buf.h"

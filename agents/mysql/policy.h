@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* Undoing errant transactions and comparing tables can take any time, and an action has a timeout. */
 enum rollback_policy {
 	ROLLBACK_POSTPONE, /* try again later */

@@ -22,7 +22,7 @@
 #define SLOW_REQUEST_TIMEOUT_MS 2000 /* if it waits for other nodes or starts a process */
 #define REPLY_DEADLINE_MARGIN_MS 20  /* reserved for the reply to arrive */
 
-static int watcher_client_start(struct call *call, __typeof__(daemon_ctl_ensure_responsive) *start)
+static int watcher_client_start(struct call *call, typeof(daemon_ctl_ensure_responsive) *start)
 {
 	const struct mysql_config *config = call->config;
 	struct daemon_ctl daemon_ctl;

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct track_script_entry {
 	char attribute[256];
 	int weight;

@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 struct net_snapshot;
 struct vip_config;

@@ -9,8 +9,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct fault;
 struct inet;
 struct netlink;

@@ -12,8 +12,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 struct net_snapshot;
 struct readiness;

@@ -13,7 +13,6 @@
 #include <linux/netlink.h>
 #include <netinet/tcp.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -102,7 +101,7 @@ static int tickle_ack_send_one(int *fd, const struct socket_endpoints *c, int in
 	struct in_pktinfo source4 = {.ipi_ifindex = 0};
 	struct in6_pktinfo source6 = {.ipi6_ifindex = 0};
 	/* The ancillary data selects the source address, and thereby the routing rules. */
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(source6))] = {0};
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(source6))] = {0};
 	struct msghdr message = {.msg_iov = &payload, .msg_iovlen = 1, .msg_control = control};
 	const int size = TICKLE_ACK_BUFFER_BYTES;
 

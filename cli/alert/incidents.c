@@ -39,7 +39,7 @@ static const struct kind_traits {
 };
 
 #define EACH_PROBLEM(item, table)                                                                  \
-	for (__typeof__ (&(table)->problems[0])(item) = (table)->problems;                         \
+	for (typeof (&(table)->problems[0])(item) = (table)->problems;                             \
 	     (item) < (table)->problems + (table)->count; (item)++)
 
 const char *problem_kind_name(enum problem_kind kind)

@@ -2,8 +2,6 @@
 /* The fact of host.h that tells whether the nginx of a resource could start again. */
 #pragma once
 
-#include <stdbool.h>
-
 struct cib;
 struct cib_primitive;
 struct deadline;

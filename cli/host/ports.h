@@ -2,8 +2,6 @@
 /* The facts of host.h that tell who uses, or will use, which TCP ports on this host. */
 #pragma once
 
-#include <stdbool.h>
-
 struct cib;
 struct cib_primitive;
 struct deadline;

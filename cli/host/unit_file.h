@@ -2,8 +2,6 @@
 /* Settings in the syntax of systemd's configuration files (systemd.syntax(7)). */
 #pragma once
 
-#include <stdbool.h>
-
 #define UNIT_FILE_VALUE_MAX 64
 
 /*

@@ -9,7 +9,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "cli/migrate/plan.h"
 

@@ -8,12 +8,9 @@
 #include "cib/cib.h"
 
 /* The script contains its steps, so that it can be reviewed, and works with any release on the nodes. */
-extern const char stock_steps[];
-__asm__(".pushsection .rodata\n"
-	".global stock_steps\n"
-	"stock_steps: .incbin \"cli/migrate/stock_steps.sh\"\n"
-	".byte 0\n"
-	".popsection");
+static const char stock_steps[] = {
+#embed "stock_steps.sh" suffix(, 0)
+};
 
 /*
  * The subshell keeps `set -e` from closing an interactive shell that the script is pasted into. The functions

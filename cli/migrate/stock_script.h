@@ -2,8 +2,6 @@
 /* The shell script that converts stock agents: the commands for one cluster, followed by stock_steps.sh. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/buf.h"
 
 struct cib;

@@ -2,8 +2,6 @@
 /* Validating and resolving host names. */
 #pragma once
 
-#include <stdbool.h>
-
 struct inet;
 struct inet_list;
 

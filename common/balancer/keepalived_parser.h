@@ -37,8 +37,7 @@ struct keyword_def {
 /* In a row of a table: names the field p->pointer->member, which keyword_value_field() then returns. */
 #define VALUE_FIELD(pointer, member)                                                               \
 	.struct_pointer_offset = offsetof(struct keepalived_parser, pointer),                      \
-	.field_offset =                                                                            \
-		offsetof(__typeof__(*((struct keepalived_parser *)NULL)->pointer), member),        \
+	.field_offset = offsetof(typeof(*((struct keepalived_parser *)NULL)->pointer), member),    \
 	.field_size = sizeof(((struct keepalived_parser *)NULL)->pointer->member)
 #define NUMBER_FIELD(pointer, member, lowest, highest)                                             \
 	.set_value = store_number, VALUE_FIELD(pointer, member), .min = (lowest), .max = (highest)

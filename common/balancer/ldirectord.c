@@ -11,7 +11,6 @@
 #include "balancer/formats.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>

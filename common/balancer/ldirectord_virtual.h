@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "balancer/reader.h"
 
 #define OPTION_UNSET (-1)

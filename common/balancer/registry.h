@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* How a check type uses its settings. */
 enum check_trait {
 	TRAIT_MULTIPLE_URLS = 1 << 0, /* may have several URLs, each probed separately */

@@ -41,8 +41,8 @@ static inline void cleanup_closedir(DIR **directory)
 
 #define TAKE_PTR(pointer)                                                                          \
 	({                                                                                         \
-		__typeof__(pointer) *attr_from = &(pointer);                                       \
-		__typeof__(pointer) attr_taken = *attr_from;                                       \
+		typeof(pointer) *attr_from = &(pointer);                                           \
+		typeof(pointer) attr_taken = *attr_from;                                           \
 		*attr_from = NULL;                                                                 \
 		attr_taken;                                                                        \
 	})

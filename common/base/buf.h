@@ -40,8 +40,8 @@ void buf_release(struct buf *buf);
  */
 #define ARRAY_APPEND(items, count)                                                                 \
 	({                                                                                         \
-		__typeof__(items) array_item =                                                     \
-			array_append(&(items), &(count), sizeof(__typeof__(*(items))));            \
+		typeof(items) array_item =                                                         \
+			array_append(&(items), &(count), sizeof(typeof(*(items))));                \
 		array_item;                                                                        \
 	})
 void *array_append(void *items_address, size_t *count, size_t size);

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
+#include <stdckdint.h>
 
 long long clock_ns(clockid_t clock)
 {
@@ -29,8 +30,7 @@ struct deadline deadline_in(long long milliseconds)
 	const long long now = clock_ns(CLOCK_MONOTONIC);
 	long long length, at;
 
-	if (__builtin_mul_overflow(milliseconds, NS_PER_MS, &length) ||
-	    __builtin_add_overflow(now, length, &at))
+	if (ckd_mul(&length, milliseconds, NS_PER_MS) || ckd_add(&at, now, length))
 		at = milliseconds < 0 ? now : LLONG_MAX;
 	return (struct deadline){.at_ns = at};
 }

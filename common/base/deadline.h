@@ -8,7 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <time.h>
 
 #define NS_PER_MS 1000000LL

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/attr.h"
@@ -17,8 +18,8 @@ static int num_parse_leading(const char *text, long long *ret_value, const char 
 	int r = 0;
 
 	for (*ret_value = 0; *at >= '0' && *at <= '9'; at++)
-		if (__builtin_mul_overflow(*ret_value, 10, ret_value) ||
-		    __builtin_add_overflow(*ret_value, sign * (*at - '0'), ret_value))
+		if (ckd_mul(ret_value, *ret_value, 10) ||
+		    ckd_add(ret_value, *ret_value, sign * (*at - '0')))
 			r = -ERANGE;
 	*ret_rest = at;
 	return at == digits ? -EINVAL : r;
@@ -68,8 +69,7 @@ int num_parse_duration(const char *text, long long *ret_milliseconds)
 	for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
 		if (strcmp(rest, units[i].unit_suffix))
 			continue;
-		if (r || value < 0 ||
-		    __builtin_mul_overflow(value, units[i].us_per_unit, &scaled) ||
+		if (r || value < 0 || ckd_mul(&scaled, value, units[i].us_per_unit) ||
 		    scaled > LLONG_MAX - 999)
 			return -ERANGE;
 		*ret_milliseconds = (scaled + 999) / 1000;
@@ -86,7 +86,7 @@ int num_parse_duration_or_days(const char *text, long long *ret_milliseconds)
 
 	if (r == -EINVAL || strcmp(rest, "d") != 0)
 		return num_parse_duration(text, ret_milliseconds);
-	if (r || days < 0 || __builtin_mul_overflow(days, 86400000LL, &milliseconds))
+	if (r || days < 0 || ckd_mul(&milliseconds, days, 86400000LL))
 		return -ERANGE;
 	*ret_milliseconds = milliseconds;
 	return 0;

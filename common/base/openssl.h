@@ -91,7 +91,7 @@ struct fault;
 	FUNCTION(X509_VERIFY_PARAM_set1_ip)                                                        \
 	FUNCTION(X509_verify_cert_error_string)
 
-#define FUNCTION_POINTER_MEMBER(name) __typeof__(name) *(name);
+#define FUNCTION_POINTER_MEMBER(name) typeof(name) *(name);
 
 struct libssl_api {
 	OPENSSL_TLS_FUNCTIONS(FUNCTION_POINTER_MEMBER)

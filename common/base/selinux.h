@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 bool selinux_has_label(int fd);
 
 /*

@@ -2,7 +2,6 @@
 /* Matching prefixes, phrases and words in strings. */
 #pragma once
 
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 

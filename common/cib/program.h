@@ -2,7 +2,6 @@
 /* Running the cluster's command-line tools and capturing their output. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/buf.h"

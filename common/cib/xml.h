@@ -2,7 +2,6 @@
 /* Navigation in a libxml2 document. The document owns all returned nodes and strings. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include <libxml/tree.h>

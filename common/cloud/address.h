@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/inet.h"
 #include "cloud/cloud.h"
 

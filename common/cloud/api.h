@@ -12,7 +12,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "cloud/cloud.h"
 

@@ -9,7 +9,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "base/fault.h"
 #include "base/secret.h"

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "cloud/api.h"
 #include "cloud/cloud.h"
 

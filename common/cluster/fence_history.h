@@ -2,7 +2,6 @@
 /* Reads the output of `stonith_admin --history TARGET --verbose --output-as=xml`. */
 #pragma once
 
-#include <stdbool.h>
 #include <time.h>
 
 /* The requests of one node, the origin, to fence the target. A time is 0 if there is no such result. */

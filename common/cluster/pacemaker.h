@@ -11,8 +11,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct buf;
 struct deadline;
 

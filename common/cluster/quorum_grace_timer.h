@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "cluster/ring_timing.h"
 #include "daemon/retry.h"
 

@@ -28,8 +28,8 @@ struct quorum_query_result {
 
 static int query_corosync_quorate(int *ret_quorate, struct fault *fault)
 {
-	__typeof__(quorum_initialize) *initialize;
-	__typeof__(quorum_getquorate) *getquorate;
+	typeof(quorum_initialize) *initialize;
+	typeof(quorum_getquorate) *getquorate;
 	const struct library_symbol symbols[] = {
 		{"quorum_initialize", (void **)&initialize},
 		{"quorum_getquorate", (void **)&getquorate},

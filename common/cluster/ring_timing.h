@@ -13,8 +13,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct ring_timing {
 	long long formation_ms;	   /* ms to form a ring after losing a node: token + consensus */
 	long long qdevice_sync_ms; /* ms that a quorum device may take to vote; 0 without one */

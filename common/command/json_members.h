@@ -2,8 +2,6 @@
 /* Extends text/json.h with access to the members of objects and arrays. An object may be NULL. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "command/memory.h"
 #include "text/json.h"
 

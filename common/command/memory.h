@@ -19,7 +19,7 @@
 #define EXIT_OUT_OF_MEMORY 3
 
 /* A subcommand that reports errors in another way registers an exit handler. */
-static inline _Noreturn void memory_exhausted(void)
+[[noreturn]] static inline void memory_exhausted(void)
 {
 	(void)fputs("quorate: out of memory\n", stderr);
 	exit(EXIT_OUT_OF_MEMORY);

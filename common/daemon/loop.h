@@ -18,8 +18,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/attr.h"
 
 struct fault;

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct fence_map;
 
 /* Outlasts a slow power-off. The recipes use it, and `quorate check` advises it. */

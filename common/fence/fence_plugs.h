@@ -2,7 +2,6 @@
 /* The machines that one action of a fence agent addresses: their names, their identity and their power state. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/deadline.h"

@@ -2,8 +2,6 @@
 /* Whether Corosync keeps the two sides of a split from fencing each other. */
 #pragma once
 
-#include <stdbool.h>
-
 struct deadline;
 
 /*

@@ -16,8 +16,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct fence;
 
 #define FENCE_OUTAGE_MIN_MS 2000 /* a head start has to outlast a shorter loss of the connection */

@@ -2,7 +2,6 @@
 /* What an action knows about its race against the other node. It is a part of struct fence, but private to fence_race.c. */
 #pragma once
 
-#include <stdbool.h>
 #include <sys/utsname.h>
 
 #include "fence/fence_priority.h"

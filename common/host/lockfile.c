@@ -21,7 +21,7 @@ static int lockfile_wait(int fd, const char *path, const struct deadline *deadli
 	/* If inotify is unavailable (a user gets 128 instances), the periodic retries suffice. */
 	AUTO_CLOSE int watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 	struct pollfd polled = {.fd = watch, .events = POLLIN};
-	char events[4096] __attribute__((aligned(__alignof__(struct inotify_event))));
+	alignas(struct inotify_event) char events[4096];
 
 	if (watch >= 0)
 		(void)inotify_add_watch(watch, path, IN_CLOSE);

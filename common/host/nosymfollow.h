@@ -9,8 +9,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /*
  * Returns whether mounts propagate to a new namespace, as they do under systemd. Otherwise that
  * namespace would keep filesystems in use after the administrator has unmounted them.

@@ -2,7 +2,6 @@
 /* Access to other processes through proc(5). */
 #pragma once
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct buf;

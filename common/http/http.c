@@ -55,7 +55,7 @@
 	FUNCTION(multi_poll)                                                                       \
 	FUNCTION(multi_info_read)                                                                  \
 	FUNCTION(version_info)
-#define LIBCURL_POINTER_MEMBER(name) __typeof__(curl_##name) *(name);
+#define LIBCURL_POINTER_MEMBER(name) typeof(curl_##name) *(name);
 #define LIBCURL_SYMBOL(name) {"curl_" #name, (void **)&http->libcurl.name},
 
 /* One attempt at a request. */
@@ -505,7 +505,7 @@ static CURLcode on_tls_context(CURL *easy, void *context, void *transfer)
 /* The name is ignored only if libcurl has accepted the callback that checks the pins. */
 static void http_watch_handshake(struct http_session *http, struct transfer *t)
 {
-	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
+	typeof(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
 	CURL *easy = t->curl_handle;
 
 	if (http->uses_pins)
@@ -524,7 +524,7 @@ static void http_set_curl_options(struct http_session *http, const struct http_r
 				  struct transfer *t)
 {
 	const struct http_options *o = &http->options;
-	__typeof__(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
+	typeof(curl_easy_setopt) *setopt = http->libcurl.easy_setopt;
 	CURL *easy = t->curl_handle;
 
 	(void)setopt(easy, CURLOPT_URL, request->url);

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <linux/if_packet.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,8 +11,8 @@
 
 #define TCP_HEADER_BYTES_MAX 60
 
-_Static_assert(sizeof(struct ip6_hdr) + TCP_HEADER_BYTES_MAX <= PACKET_BYTES_MAX,
-	       "a packet must have room for the longest headers");
+static_assert(sizeof(struct ip6_hdr) + TCP_HEADER_BYTES_MAX <= PACKET_BYTES_MAX,
+	      "a packet must have room for the longest headers");
 
 /* Returns the length of the TCP header at this offset, or 0 if it is invalid or incomplete. */
 static size_t tcp_header_length(const struct received_packet *packet, size_t offset)

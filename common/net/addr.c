@@ -255,7 +255,7 @@ int addr_watch_open(unsigned int groups, struct fault *fault)
 
 int addr_watch_read(int fd, void (*deleted)(const struct addr *, void *), void *data)
 {
-	unsigned char bytes[ADDR_EVENT_BUFFER_SIZE] __attribute__((aligned(NLMSG_ALIGNTO)));
+	alignas(NLMSG_ALIGNTO) unsigned char bytes[ADDR_EVENT_BUFFER_SIZE];
 
 	for (;;) {
 		struct sockaddr_nl from = {.nl_family = AF_UNSPEC};

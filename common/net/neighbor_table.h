@@ -2,7 +2,6 @@
 /* The kernel's ARP and neighbor discovery caches (rtnetlink(7), linux/neighbour.h). */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/attr.h"

@@ -13,7 +13,6 @@
 #pragma once
 
 #include <linux/netlink.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

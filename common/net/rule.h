@@ -5,7 +5,6 @@
 #pragma once
 
 #include <linux/fib_rules.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,8 +12,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 
 #define ATTRIBUTE_UPDATE_SENT 1 /* attrd_updater ran and succeeded */

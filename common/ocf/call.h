@@ -8,7 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/deadline.h"

@@ -11,8 +11,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 
 #define WAITER_ACTION "__await-admission"

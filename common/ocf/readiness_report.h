@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/fault.h"
 
 #define UNREADY_ATTRIBUTE_SUFFIX "-unready"

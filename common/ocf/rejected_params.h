@@ -11,8 +11,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct call;
 
 #define REJECTED_ATTRIBUTE_SUFFIX "-rejected"

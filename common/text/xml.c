@@ -3,7 +3,6 @@
 #include "text/xml.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/attr.h"

@@ -22,7 +22,7 @@
 	FUNCTION(XML_SetStartDoctypeDeclHandler)                                                   \
 	FUNCTION(XML_StopParser)                                                                   \
 	FUNCTION(XML_Parse)
-#define EXPAT_FUNCTION_POINTER(name) __typeof__(name) *(name);
+#define EXPAT_FUNCTION_POINTER(name) typeof(name) *(name);
 #define EXPAT_SYMBOL(name) {#name, (void **)&reader.name},
 
 struct xml_reader {

@@ -7,7 +7,6 @@
 
 #include <jansson.h>
 #include <limits.h>
-#include <stdbool.h>
 
 #include "base/secret.h"
 

@@ -9,7 +9,6 @@
  */
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include <corosync/votequorum.h>

@@ -15,7 +15,7 @@
 #define TIMEOUT_MS 60000
 #define EXIT_USAGE 2
 
-static _Noreturn void execute(struct pacemaker_command command)
+[[noreturn]] static void execute(struct pacemaker_command command)
 {
 	execv(command.argv[0], (char *const *)(void *)command.argv);
 	perror(command.argv[0]);

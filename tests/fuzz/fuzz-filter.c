@@ -4,7 +4,6 @@
  * is either rejected with an error message, or can be matched against any path.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,6 @@
  * byte selects the check, and the second the size of the received chunks.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

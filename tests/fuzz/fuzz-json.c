@@ -4,7 +4,6 @@
  * fits the buffer, and a buffer that is too small must receive nothing.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

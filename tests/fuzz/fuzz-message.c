@@ -4,7 +4,6 @@
  * paths, and its changes must survive a round trip.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

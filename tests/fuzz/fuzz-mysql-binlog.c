@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* A binary or relay log file, through the event reader and each of its users. */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,6 @@
  * requests, progress lines, and the options that a backup may inherit.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

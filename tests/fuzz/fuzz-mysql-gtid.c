@@ -5,7 +5,6 @@
  * the common part must be contained in both.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,6 @@
  * \N is NULL.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

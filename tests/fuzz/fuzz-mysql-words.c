@@ -4,7 +4,6 @@
  * response to its agent, replication states and state files.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -12,7 +12,6 @@
 
 #include <linux/if_arp.h>
 #include <linux/if_ether.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,6 @@
  * revoked must not be found. As long as nothing fails, one that was issued must be found.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

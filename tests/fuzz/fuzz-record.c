@@ -4,7 +4,6 @@
  * again. Each of its values is also parsed as a readiness report, which must keep its rank when it is rewritten.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * every reported path must be the top directory or valid in a set of changes.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,6 @@
  * must survive a round trip; a route, whichever address family the parser would assume.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

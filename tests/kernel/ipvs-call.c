@@ -20,7 +20,6 @@
 #include <errno.h>
 #include <linux/ip_vs.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -5,6 +5,7 @@
 set -uo pipefail
 . "$(dirname "$0")/../check.sh"
 . "$(dirname "$0")/fresh-system.sh"
+PATH=$TOP/build/gcc/native:$PATH
 
 check "the README's commands build the packages" readme_block 'make build-deps'
 echo "# $(dpkg-query --show | wc -l) packages are installed, including the base system"

@@ -37,7 +37,7 @@
 #include "net/netlink.h"
 
 #define EXPORTED __attribute__((visibility("default")))
-#define ORIGINAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
+#define ORIGINAL(name) ((typeof(&(name)))dlsym(RTLD_NEXT, #name))
 
 #define STATE_DIR "/run/vs/"
 #define SYSCTL_DIR "/proc/sys/net/ipv4/vs/"
@@ -434,8 +434,8 @@ static int answer(int fd, const void *bytes, size_t length)
  * Every process of a node calls these, also from signal handlers, where dlsym(3) is not safe. The first
  * call can come from another library's constructor.
  */
-static __typeof__(sendto) *next_sendto;
-static __typeof__(open) *next_open, *next_open64;
+static typeof(sendto) *next_sendto;
+static typeof(open) *next_open, *next_open64;
 
 __attribute__((constructor)) static void find_originals(void)
 {
@@ -461,7 +461,7 @@ EXPORTED ssize_t sendto(int fd, const void *bytes, size_t length, int flags,
 	return -1;
 }
 
-static int open_redirected(__typeof__(open) *next, const char *path, int flags, va_list arguments)
+static int open_redirected(typeof(open) *next, const char *path, int flags, va_list arguments)
 {
 	const bool has_mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE;
 	const mode_t mode = has_mode ? va_arg(arguments, mode_t) : 0;

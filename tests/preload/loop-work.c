@@ -20,7 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define ORIGINAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
+#define ORIGINAL(name) ((typeof(&(name)))dlsym(RTLD_NEXT, #name))
 
 struct counts {
 	unsigned long in_iteration, most, total, children;
@@ -28,7 +28,7 @@ struct counts {
 
 static struct counts *thread_counts(void)
 {
-	static _Thread_local struct counts counts;
+	static thread_local struct counts counts;
 
 	return &counts;
 }

@@ -2,7 +2,6 @@
 /* One history of the simulated cluster (world.h): a few faults, and the recovery from them. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct history_counts {

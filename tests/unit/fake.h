@@ -7,7 +7,6 @@
 #pragma once
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "base/fault.h"

@@ -2,7 +2,6 @@
 /* Simulates a server for a health check: feeds it the given bytes, and records what it sends. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "rsync/target/large_files.h"
 
 struct scripted_large_files {

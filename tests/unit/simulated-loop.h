@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <time.h>
 
 /* Forgets all timers and jobs, and sets the clock to an arbitrary positive time. */

@@ -349,12 +349,12 @@ static struct outcome fence_again(const struct split *split, const struct node *
 
 	if (!split->cib_is_unreadable)
 		read_cib(split, &map);
-	run = (__typeof__(run)){.split = split,
-				.node = node,
-				.name = name_of(split, node),
-				.split_at = simulated_now() -
-					    (node->is_monitoring ? MIN(node->monitor_at, 0) : 0),
-				.outcome = {NEVER, NEVER, NEVER, NEVER}};
+	run = (typeof(run)){.split = split,
+			    .node = node,
+			    .name = name_of(split, node),
+			    .split_at = simulated_now() -
+					(node->is_monitoring ? MIN(node->monitor_at, 0) : 0),
+			    .outcome = {NEVER, NEVER, NEVER, NEVER}};
 	discard_stdout(true);
 	if (node->is_monitoring) {
 		simulated_stall(node->monitor_at - now());

@@ -25,7 +25,7 @@
 	FUNCTION(set_match_limit)                                                                  \
 	FUNCTION(set_heap_limit)                                                                   \
 	FUNCTION(match)
-#define PCRE_POINTER_MEMBER(name) __typeof__(pcre2_##name##_8) *(name);
+#define PCRE_POINTER_MEMBER(name) typeof(pcre2_##name##_8) *(name);
 #define PCRE_SYMBOL(name) {"pcre2_" #name "_8", (void **)&pattern->libpcre.name},
 
 struct pattern {

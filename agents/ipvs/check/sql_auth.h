@@ -2,7 +2,6 @@
 /* The challenge-response logins of PostgreSQL, MySQL and MariaDB. Does no I/O. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -9,8 +9,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "balancer/lb_config.h"
 #include "net/addr.h"
 

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "balancer/lb_config.h"
 
 /* The state of one server. Arrays of it are indexed by the server's id in the configuration. */

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct fault;
 struct lb_config;
 struct reach_report;

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "ipvs/reach.h"
 
 struct config_generation;

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "ipvs/director/overrides.h"
 #include "ipvs/director/traffic.h"
 #include "ipvs/prober/check_state.h"

@@ -19,7 +19,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "ipvs/check/outcome.h"

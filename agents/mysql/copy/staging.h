@@ -26,7 +26,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 #include <time.h>
 

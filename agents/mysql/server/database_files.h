@@ -3,7 +3,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 
 #define DATABASE_FILE_PATH_SIZE (2 * (NAME_MAX + 1))
 

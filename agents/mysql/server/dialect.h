@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/server/gtid.h"
 
 struct buf;

@@ -2,7 +2,6 @@
 /* Finds the transactions at the end of a log that a history lacks: unapplied or errant ones. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "mysql/server/binlog.h"

@@ -3,7 +3,6 @@
 #include "mysql/server/row_events.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

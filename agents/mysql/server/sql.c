@@ -137,7 +137,7 @@ bool rows_is_true(const struct rows *rows, size_t row, const char *column)
 	FUNCTION(mysql_fetch_fields)                                                               \
 	FUNCTION(mysql_fetch_row)                                                                  \
 	FUNCTION(mysql_fetch_lengths)
-#define SQL_FUNCTION_POINTER(name) __typeof__(name) *(name);
+#define SQL_FUNCTION_POINTER(name) typeof(name) *(name);
 #define SQL_DLSYM_ENTRY(name) {#name, (void **)&sql->libmariadb.name},
 
 struct sql_connection {

@@ -2,7 +2,6 @@
 /* SQL connections to a database server, and their results. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 /* A snapshot of a server's replication status. */
 #pragma once
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/buf.h"

@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/buf.h"
 
 /* Each kind is stored in a marker of its own, so a node can have one cause of each. */

@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* A second primary starts to accept writes only with at most this replication lag. More is reported. */
 #define DUAL_PRIMARY_JOIN_LAG_MAX_S 10
 

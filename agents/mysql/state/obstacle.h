@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* In ascending order of severity. Only the codes leave a process, so the numbers may change. */
 enum promotion_obstacle {
 	OBSTACLE_NONE,

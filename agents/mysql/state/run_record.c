@@ -81,7 +81,7 @@ static const struct field fields[] = {
 	{AT(attributes_sent), "sent_since", .type = FIELD_TIMER},
 };
 
-_Static_assert(sizeof(enum recorded_role) == sizeof(unsigned), "enums are accessed as unsigned");
+static_assert(sizeof(enum recorded_role) == sizeof(unsigned), "enums are accessed as unsigned");
 
 static const struct field *field_at(size_t offset)
 {

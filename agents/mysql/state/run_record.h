@@ -9,7 +9,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "ocf/call.h"

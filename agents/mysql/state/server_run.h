@@ -9,7 +9,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "mysql/server/gtid.h"
 #include "mysql/state/node_state.h"

@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "mysql/state/repl_state.h"
 
 struct sync_set_facts {

@@ -2,7 +2,6 @@
 
 #include "rsync/daemon/certificate.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "cluster/peers.h"
 #include "cluster/quorum.h"
 #include "rsync/state/exposure.h"

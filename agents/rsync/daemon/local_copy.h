@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "daemon/loop.h"
 #include "rsync/state/copy_state.h"
 #include "rsync/state/history.h"

@@ -479,7 +479,7 @@ static void inotify_on_entry_event(struct dir_watcher *watcher, const struct ino
 
 static int inotify_read_events(struct dir_watcher *watcher, struct changes *changes)
 {
-	_Alignas(struct inotify_event) char bytes[DIR_WATCHER_READ_BYTES];
+	alignas(struct inotify_event) char bytes[DIR_WATCHER_READ_BYTES];
 	ssize_t n = read(watcher->notify_fd, bytes, sizeof(bytes));
 
 	for (ssize_t at = 0; at < n;) {

@@ -41,7 +41,7 @@ bool fanotify_events_read(int notify_fd, void (*handle)(const struct fanotify_ev
 {
 	char bytes[FANOTIFY_READ_BYTES];
 	/* A copy, since the kernel does not align the events in its buffer. */
-	_Alignas(uint64_t) char event[FANOTIFY_EVENT_SIZE_MAX];
+	alignas(uint64_t) char event[FANOTIFY_EVENT_SIZE_MAX];
 	uint32_t length;
 	const ssize_t n = read(notify_fd, bytes, sizeof(bytes));
 

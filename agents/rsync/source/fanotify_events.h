@@ -2,7 +2,6 @@
 /* Reads the events of a fanotify group that reports a directory and a name (FAN_REPORT_DFID_NAME). */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

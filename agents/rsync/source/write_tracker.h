@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct changes;
 struct daemon_context;
 struct write_tracker;

@@ -10,8 +10,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* The values are sent to other nodes (NODE_FLAGS_COPY_STATE). */
 enum copy_state {
 	COPY_REJECTED = 1, /* the guard refuses the directory, or the state file is damaged */

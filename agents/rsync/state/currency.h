@@ -6,8 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "rsync/state/copy_state.h"
 
 #define CURRENCY_BACKLOG_MAX_S 30 /* a target with an older backlog stops being current */

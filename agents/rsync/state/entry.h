@@ -9,7 +9,6 @@
 #pragma once
 
 #include <dirent.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 

@@ -11,8 +11,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "rsync/state/lineage.h"
 
 struct fs_entry;

@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "rsync/state/entry.h"
 
 struct removal {

@@ -12,8 +12,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #include "base/deadline.h"
 
 #define SLICE_STEPS_MAX 256

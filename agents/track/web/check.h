@@ -2,8 +2,6 @@
 /* One run of check-web: observes nginx and PHP, decides, and kills processes that are proven to hang. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "track/web/processes.h"
 
 struct fault;

@@ -2,7 +2,6 @@
 /* The listening stream sockets of this network namespace, from sock_diag(7). */
 #pragma once
 
-#include <stdbool.h>
 #include <sys/un.h>
 
 #include "base/inet.h"

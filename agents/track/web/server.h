@@ -2,7 +2,6 @@
 /* What check-web observes of one server (nginx, or one pool of php-fpm), and its decisions. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
