@@ -83,7 +83,7 @@ static int plain_http_send(int fd, const struct plain_http_request *request,
 	for (size_t sent = 0; !r && sent < text.length;) {
 		const ssize_t n = send(fd, text.data + sent, text.length - sent, MSG_NOSIGNAL);
 
-		if (n > 0)
+		if (n >= 0)
 			sent += (size_t)n;
 		else if (errno == EAGAIN)
 			r = deadline_poll_fd(deadline, fd, POLLOUT);

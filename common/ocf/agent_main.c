@@ -30,7 +30,7 @@
 #define DEADLINE_ALARM_DELAY_MS 200
 
 /* The rendered metadata, embedded byte for byte (ocf/metadata.S). */
-extern const char agent_metadata[], agent_metadata_end[];
+extern const char agent_metadata[];
 
 static char alarm_exit_reason[256];
 static volatile sig_atomic_t alarm_exit_code = OCF_ERR_GENERIC;
@@ -78,9 +78,7 @@ static void reopen_stdio_ignore_sigpipe(void)
 
 static int main_print_metadata(void)
 {
-	size_t length = (size_t)(agent_metadata_end - agent_metadata);
-
-	if (fwrite(agent_metadata, 1, length, stdout) != length || fflush(stdout))
+	if (fputs(agent_metadata, stdout) == EOF || fflush(stdout))
 		return OCF_ERR_GENERIC;
 	return OCF_SUCCESS;
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Embeds METADATA_FILE, the rendered XML that meta-data prints. */
 	.section .rodata
-	.global agent_metadata, agent_metadata_end
+	.global agent_metadata
 agent_metadata:
 	.incbin METADATA_FILE
-agent_metadata_end:
 	.byte 0
 	.section .note.GNU-stack, "", %progbits

@@ -27,8 +27,10 @@ static void planted_change(struct buf *text, const char *from, const char *to)
 	AUTO_BUF struct buf changed = BUF_INIT;
 	const char *at = strstr(text->data, from);
 
-	if (!at)
+	if (!at) {
 		fail_msg("there is no %s", from);
+		return;
+	}
 	buf_add(&changed, text->data, (size_t)(at - text->data));
 	buf_adds(&changed, to);
 	buf_adds(&changed, at + strlen(from));

@@ -95,6 +95,7 @@ size_t scratch_count(struct scratch *scratch, const char *piece)
 	size_t count = 0;
 
 	assert_non_null(directory);
+	/* NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): a failed assertion does not return */
 	while ((entry = readdir(directory)))
 		if (strcmp(entry->d_name, ".") && strcmp(entry->d_name, ".."))
 			count += !!strstr(entry->d_name, piece);

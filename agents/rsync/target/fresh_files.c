@@ -49,6 +49,7 @@ static bool queued_dirs_add_file(struct queued_dirs *dirs, const char *file)
 		size_t *entry_count;
 
 		if (known) {
+			/* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): it is one of the items */
 			dirs->entry_counts[known - dirs->paths.items]++;
 			return true;
 		}
@@ -69,6 +70,7 @@ static bool file_has_large_share(const struct queued_dirs *dirs, const char *fil
 
 	(void)snprintf(path, sizeof(path), "%s", file);
 	while (divisor <= FRESH_FILES_ROUND_PATHS_MAX && cut_to_parent(path))
+		/* NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): every parent was added */
 		divisor *= dirs->entry_counts[changes_find(&dirs->paths, path) - dirs->paths.items];
 	return divisor <= FRESH_FILES_ROUND_PATHS_MAX;
 }
