@@ -33,6 +33,7 @@ static int replay_file(const char *path)
 	if (ferror(stream) || !feof(stream))
 		return -1;
 	/* An allocation of the exact size lets the sanitizers detect a read past the end. */
+	/* NOLINTNEXTLINE(clang-analyzer-optin.taint.TaintedAlloc): the corpus is our own */
 	input = malloc(size ? size : 1);
 	if (!input)
 		return -1;
