@@ -81,7 +81,8 @@ kernel_in_machine() {
 	work=$(mktemp -d)
 	# shellcheck disable=SC2064
 	trap "rm -rf '$work'" EXIT
-	for file in "$1" tests/check.sh tests/wait.sh tests/disk.sh tests/kernel/kernel.sh "${kernel_files[@]}"; do
+	# The cache locates libraries outside the default directories, such as those of a separately installed compiler.
+	for file in "$1" /etc/ld.so.cache tests/check.sh tests/wait.sh tests/disk.sh tests/kernel/kernel.sh "${kernel_files[@]}"; do
 		kernel_pack "$work/tree" "$file" || return
 	done
 	mkdir -p "$work/tree/lab"
