@@ -100,6 +100,12 @@ int dual_election_check_candidacy(struct context *ctx, struct election_vote *vot
 int dual_election_fetch_from_peer(struct context *ctx, struct election_vote *votes, size_t count);
 
 /*
+ * Returns -ESTALE if the other node has announced an epoch over this node's. Pacemaker promotes both at once, and a
+ * node whose server crashes after its election still announces the result.
+ */
+int dual_election_confirm_epoch(struct context *ctx);
+
+/*
  * Replaces the comparison of positions before the first promotion. The node that is listed first is
  * promoted first, so it must not be empty if the other holds data.
  */
