@@ -72,22 +72,25 @@ void trace_line(const struct node *node, const char *format, ...)
 
 /* Switching ------------------------------------------------------------------------------------ */
 
-static void finish_switch(void)
+/* AddressSanitizer keeps local variables on a "fake stack". It is NULL when a coroutine first runs. */
+static void finish_switch(void *fake_stack)
 {
 #ifdef __SANITIZE_ADDRESS__
-	__sanitizer_finish_switch_fiber(NULL, &previous->stack, &previous->stack_size);
+	__sanitizer_finish_switch_fiber(fake_stack, &previous->stack, &previous->stack_size);
 #endif
 }
 
 static void switch_to(struct process *next)
 {
+	void *fake_stack = NULL;
+
 	previous = current;
 	current = next;
 #ifdef __SANITIZE_ADDRESS__
-	__sanitizer_start_switch_fiber(NULL, next->stack, next->stack_size);
+	__sanitizer_start_switch_fiber(&fake_stack, next->stack, next->stack_size);
 #endif
 	(void)swapcontext(&previous->context, &next->context);
-	finish_switch();
+	finish_switch(fake_stack);
 }
 
 bool sim_timer_is_due(long long at_ms)
@@ -157,7 +160,7 @@ static void release_slot(struct process *process)
 /* A coroutine is reused for later tasks. */
 static void run_tasks(void)
 {
-	finish_switch();
+	finish_switch(NULL);
 	for (;;) {
 		if (current->node != &lost_node)
 			current->task.run(&current->task);
