@@ -87,6 +87,8 @@ static void on_message(struct peer from, const void *bytes, size_t length, void 
 	if (!other)
 		other = exit_if_alloc_failed(ARRAY_APPEND(exchange->others, exchange->other_count));
 	was_silent = other->silent_since_ms;
+	if (other->node_has_left && other->peer.pid == from.pid)
+		exchange->ops->on_split_healed(exchange->data);
 	other->peer = from;
 	other->missed_heartbeats = 0;
 	other->silent_since_ms = 0;

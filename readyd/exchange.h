@@ -15,6 +15,7 @@ struct exchange_ops {
 	void (*on_report)(const struct node_report *report, const struct node_report *previous,
 			  void *data);
 	void (*on_members_changed)(void *data); /* also when a silence or a stall starts or ends */
+	void (*on_split_healed)(void *data); /* a node that had left is back, without a restart */
 };
 
 /* Returns 0, or -errno with the fault set. */

@@ -14,7 +14,9 @@
 #include "readyd/revival.h"
 #include "readyd/steps.h"
 
-#define NETWORK_SETTLE_MS 20	     /* one change usually causes several events */
+#define ATTRIBUTES_SETTLE_MS                                                                       \
+	20000		     /* after a split, until the monitors have published its effects */
+#define NETWORK_SETTLE_MS 20 /* one change usually causes several events */
 #define NETWORK_CHECK_SPACING_MS 200 /* limits the checks during a stream of events */
 #define STALL_MIN_MS 2000
 #define PEER_CHANGE_DELAY_MS 500
@@ -229,15 +231,35 @@ static void on_stall(long long milliseconds, void *data)
 	}
 }
 
+/*
+ * When partitions merge, pacemaker-attrd briefly has a writer in each. The deposed one's last update can reach the
+ * CIB last, and leave an outdated promotion score there until that attribute next changes.
+ */
+static void rewrite_attributes(void *data)
+{
+	struct watch *watch = data;
+
+	command_queue_add(&watch->commands, "node attributes", pacemaker_cmd_rewrite_attributes());
+}
+
+static void on_split_healed(void *data)
+{
+	struct watch *watch = data;
+
+	loop_timer_set(&watch->rewrite_timer, ATTRIBUTES_SETTLE_MS);
+}
+
 int watch_start(struct watch *watch, struct fault *fault)
 {
 	static const struct surveyor_ops surveyor_ops = {prepare_survey, on_survey};
 	static const struct network_ops network_ops = {on_network_change, on_link_down,
 						       on_address_deleted, update_soon};
-	static const struct exchange_ops exchange_ops = {on_report, on_members_changed};
+	static const struct exchange_ops exchange_ops = {on_report, on_members_changed,
+							 on_split_healed};
 	int r;
 
 	loop_timer_init(&watch->update_timer, watch->loop, update, watch);
+	loop_timer_init(&watch->rewrite_timer, watch->loop, rewrite_attributes, watch);
 	watch->commands = (struct command_queue){.loop = watch->loop,
 						 .log = &watch->log,
 						 .on_finished = on_command_finished,
@@ -266,6 +288,7 @@ void watch_stop(struct watch *watch)
 	surveyor_close(&watch->surveyor);
 	survey_release(&watch->survey);
 	loop_timer_clear(&watch->update_timer);
+	loop_timer_clear(&watch->rewrite_timer);
 }
 
 bool watch_is_needless(const struct watch *watch)

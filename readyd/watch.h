@@ -70,7 +70,7 @@ struct watch {
 	struct surveyor *surveyor;
 	struct command_queue commands;
 	struct check_slots check_slots;
-	struct loop_timer update_timer;
+	struct loop_timer update_timer, rewrite_timer;
 
 	struct survey survey;
 	long long survey_ms; /* when it started; 0 before the first one */

@@ -99,6 +99,9 @@ struct pacemaker_command pacemaker_cmd_set_attribute(const char *name, const cha
 struct pacemaker_command pacemaker_cmd_set_private_attribute(const char *name, const char *value,
 							     const char *node);
 
+/* Writes all transient attributes to the CIB again. Those that are up to date there cause no change. */
+struct pacemaker_command pacemaker_cmd_rewrite_attributes(void);
+
 /* These print lines for node_attribute_parse_next(). A NULL node is the local one. */
 struct pacemaker_command pacemaker_cmd_get_attribute(const char *name, const char *node);
 struct pacemaker_command pacemaker_cmd_get_attribute_of_all(const char *name);

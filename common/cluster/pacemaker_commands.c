@@ -23,6 +23,11 @@ struct pacemaker_command pacemaker_cmd_set_attribute(const char *name, const cha
 	return COMMAND(ATTRD_UPDATER_PATH, "-n", name, "-U", value);
 }
 
+struct pacemaker_command pacemaker_cmd_rewrite_attributes(void)
+{
+	return COMMAND(ATTRD_UPDATER_PATH, "--refresh");
+}
+
 struct pacemaker_command pacemaker_cmd_set_private_attribute(const char *name, const char *value,
 							     const char *node)
 {
