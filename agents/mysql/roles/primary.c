@@ -367,7 +367,7 @@ static bool lost_peer_may_take_over(const struct context *ctx, const struct sync
 
 	if (ctx->nodes.count != 2 || facts->has_majority ||
 	    (node_names_has(&facts->nodes_unable_to_ack, peer) &&
-	     !node_names_has(earlier_members, peer)))
+	     !node_names_has(earlier_members, peer) && !facts->takeover_began_with_member))
 		return false;
 	return context_node_is_unclean(ctx, peer);
 }
@@ -498,6 +498,7 @@ static int second_primary_take_sync_set(struct context *ctx, struct sync_set_fac
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
+	facts->takeover_began_with_member = ctx->partition_members.count > 1;
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->repl.ack_nodes);
 	return sync_set_store(ctx, &next);
 }
