@@ -56,7 +56,9 @@ static int demote_any_server(struct observation *o, pid_t server, int connect_er
 	if (!server && !context_has_role(ctx, RECORDED_ROLE_ACTIVE))
 		return start_stopped_server(o);
 	start_watcher_and_pending_copy(ctx);
-	return !server || ctx->status.read_only ? 0 : demote_server(ctx);
+	if (!server)
+		return 0;
+	return ctx->status.read_only ? demote_read_only_server(ctx) : demote_server(ctx);
 }
 
 static int mysql_demote(struct call *call, const struct mysql_config *config)

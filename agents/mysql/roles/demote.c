@@ -153,6 +153,13 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 	return r ? r : source_set_semisync(ctx, false);
 }
 
+int demote_read_only_server(struct context *ctx)
+{
+	const bool is_fetching = ctx->status.receiving && replica_catch_up_pending(ctx);
+
+	return context_is_dual_primary(ctx) && is_fetching ? replica_stop_receiver(ctx) : 0;
+}
+
 int demote_server(struct context *ctx)
 {
 	const struct deadline action_deadline = ctx->deadline;

@@ -54,6 +54,12 @@ bool peers_can_elect_primary(struct context *ctx);
 int demote_server(struct context *ctx);
 
 /*
+ * Ends the fetch of an unfinished promotion of two primaries. A server that receives cannot vote, and after a crash
+ * of both nodes neither is elected without the other's vote.
+ */
+int demote_read_only_server(struct context *ctx);
+
+/*
  * Refuses writes, disconnects clients and waits for pending acknowledgements. Also used by the
  * write fence. Returns 0, or -errno by the context's deadline.
  */
