@@ -95,8 +95,11 @@ static bool session_is_denied(const struct context *ctx, int result)
 /* An account without privileges, or with an expired password, logs in and is denied only here. */
 static int context_query_local_status(struct context *ctx)
 {
-	int r = context_query_status(ctx, &ctx->status, ctx->dialect, ctx->sql, &ctx->deadline);
+	int r;
 
+	if (!ctx->sql)
+		return context_fail(ctx, -ENOTCONN, "cannot query the server: not connected");
+	r = context_query_status(ctx, &ctx->status, ctx->dialect, ctx->sql, &ctx->deadline);
 	if (session_is_denied(ctx, r) && ctx->login == LOGIN_WORKS) {
 		r = context_log_in_as_server_user(ctx, sql_server_pid(ctx->sql));
 		if (!r)
