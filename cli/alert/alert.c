@@ -86,7 +86,7 @@ static bool cluster_units_have_failed(void)
 static void add_unreadable_cluster(struct alert_run *run, const char *reason)
 {
 	run->observation.view = VIEW_UNRELIABLE;
-	observation_add(&run->observation, PROBLEM_UNREADABLE, "", run->node, "%s: %s", run->node,
+	observation_add(&run->observation, ALERT_UNREADABLE, "", run->node, "%s: %s", run->node,
 			reason);
 }
 

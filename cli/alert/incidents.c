@@ -14,6 +14,7 @@ enum topic {
 	TOPIC_CLUSTER,
 	TOPIC_CERTIFICATE,
 	TOPIC_BACKUP,
+	TOPIC_REVIEW,
 	TOPIC_COUNT,
 };
 
@@ -22,27 +23,28 @@ static const struct kind_traits {
 	long long sightings_needed;
 	enum topic topic;
 	bool is_warning; /* an expected consequence of planned work, and of anything more serious */
-} kinds[PROBLEM_KIND_COUNT] = {
-	[PROBLEM_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
-	[PROBLEM_UNREADABLE] = {"unreadable", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
-	[PROBLEM_DOWN] = {"down", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
-	[PROBLEM_NODE_LOST] = {"node-lost", 1, .topic = TOPIC_CLUSTER},
-	[PROBLEM_FAILURE] = {"failure", 1, .topic = TOPIC_CLUSTER},
-	[PROBLEM_CERTIFICATE_EXPIRED] = {"certificate-expired", RUNS_OUTAGE,
-					 .topic = TOPIC_CERTIFICATE},
-	[PROBLEM_NO_FAILOVER] = {"no-failover", RUNS_WARNING, .is_warning = true},
-	[PROBLEM_DEGRADED] = {"degraded", RUNS_WARNING, .is_warning = true},
-	[PROBLEM_BACKUP] = {"backup", RUNS_WARNING, .topic = TOPIC_BACKUP},
-	[PROBLEM_CERTIFICATE_EXPIRING] = {"certificate-expiring", RUNS_WARNING,
-					  .topic = TOPIC_CERTIFICATE},
-	[PROBLEM_PLANNED] = {"planned", RUNS_PLANNED, .topic = TOPIC_CLUSTER},
+} kinds[ALERT_KIND_COUNT] = {
+	[ALERT_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[ALERT_UNREADABLE] = {"unreadable", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[ALERT_DOWN] = {"down", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
+	[ALERT_NODE_LOST] = {"node-lost", 1, .topic = TOPIC_CLUSTER},
+	[ALERT_FAILURE] = {"failure", 1, .topic = TOPIC_CLUSTER},
+	[ALERT_CERTIFICATE_EXPIRED] = {"certificate-expired", RUNS_OUTAGE,
+				       .topic = TOPIC_CERTIFICATE},
+	[ALERT_NO_FAILOVER] = {"no-failover", RUNS_WARNING, .is_warning = true},
+	[ALERT_DEGRADED] = {"degraded", RUNS_WARNING, .is_warning = true},
+	[ALERT_BACKUP] = {"backup", RUNS_WARNING, .topic = TOPIC_BACKUP},
+	[ALERT_CERTIFICATE_EXPIRING] = {"certificate-expiring", RUNS_WARNING,
+					.topic = TOPIC_CERTIFICATE},
+	[ALERT_PLANNED] = {"planned", RUNS_PLANNED, .topic = TOPIC_CLUSTER},
+	[ALERT_REVIEW] = {"review", RUNS_WARNING, .topic = TOPIC_REVIEW},
 };
 
-#define EACH_PROBLEM(item, table)                                                                  \
+#define EACH_ALERT(item, table)                                                                    \
 	for (typeof (&(table)->problems[0])(item) = (table)->problems;                             \
 	     (item) < (table)->problems + (table)->count; (item)++)
 
-const char *problem_kind_name(enum problem_kind kind)
+const char *alert_kind_name(enum alert_kind kind)
 {
 	return kinds[kind].name;
 }
@@ -58,7 +60,7 @@ void sighting_set_texts(struct sighting *sighting, const char *subject, const ch
 	line_sanitize(sighting->text);
 }
 
-static enum topic topic_of(const struct problem *problem)
+static enum topic topic_of(const struct alert *problem)
 {
 	return kinds[problem->last.kind].topic;
 }
@@ -68,27 +70,27 @@ static bool is_older(const struct incidents *table, long long time, long long ru
 	return table->now - time >= runs * table->interval;
 }
 
-static long long settle_runs(const struct problem *problem)
+static long long settle_runs(const struct alert *problem)
 {
 	return (long long)RUNS_SETTLE << MIN(problem->step / PHASE_COUNT, DOUBLINGS_MAX);
 }
 
 /* Advances to the next step that has this phase. */
-static void enter_phase(const struct incidents *table, struct problem *problem,
-			enum problem_phase phase)
+static void enter_phase(const struct incidents *table, struct alert *problem,
+			enum alert_phase phase)
 {
-	if (problem_phase(problem) == PHASE_IDLE)
+	if (alert_phase(problem) == PHASE_IDLE)
 		problem->due_at = table->now;
 	do
 		problem->step++;
-	while (problem_phase(problem) != phase);
+	while (alert_phase(problem) != phase);
 	problem->changed_at = table->now;
 	problem->sightings = 0;
 }
 
-static struct problem *find_problem(struct incidents *table, const struct sighting *key)
+static struct alert *find_problem(struct incidents *table, const struct sighting *key)
 {
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	if (problem->last.kind == key->kind && !strcmp(problem->last.subject, key->subject) &&
 	    !strcmp(problem->last.node, key->node))
 		return problem;
@@ -96,24 +98,24 @@ static struct problem *find_problem(struct incidents *table, const struct sighti
 }
 
 /* Returns NULL if the problem is new, and the table already contains `limit` of its kind. */
-static struct problem *find_or_add_problem(struct incidents *table, const struct sighting *key,
-					   int limit)
+static struct alert *find_or_add_problem(struct incidents *table, const struct sighting *key,
+					 int limit)
 {
-	struct problem *found = find_problem(table, key);
+	struct alert *found = find_problem(table, key);
 
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	limit -= problem->last.kind == key->kind;
-	if (found || limit <= 0 || table->count == PROBLEMS_MAX)
+	if (found || limit <= 0 || table->count == ALERTS_MAX)
 		return found;
 	found = &table->problems[table->count++];
-	*found = (struct problem){.last = *key, .seen_at = table->now};
+	*found = (struct alert){.last = *key, .seen_at = table->now};
 	found->last.happened_at = 0;
 	return found;
 }
 
-static bool is_forgotten(const struct incidents *table, const struct problem *problem)
+static bool is_forgotten(const struct incidents *table, const struct alert *problem)
 {
-	return problem_phase(problem) == PHASE_IDLE &&
+	return alert_phase(problem) == PHASE_IDLE &&
 	       is_older(table, problem->changed_at, RUNS_MEMORY);
 }
 
@@ -126,7 +128,7 @@ void incidents_begin(struct incidents *table, long long now, long long interval)
 	/* The clock may have been set back. */
 	table->retry_at = MIN(table->retry_at, now + RUNS_RETRY_MAX * interval);
 	table->planned_until = MIN(table->planned_until, now + RUNS_GRACE * interval);
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
 		problem->is_seen_here = problem->is_present = problem->is_selected = false;
 		problem->seen_at = MIN(problem->seen_at, now);
@@ -150,12 +152,12 @@ void incidents_merge(struct incidents *table, const struct incidents *other)
 	/* The nodes that saw the end of its incidents have forgotten them by now. */
 	const bool is_obsolete = is_older(table, other->now, RUNS_MEMORY);
 
-	EACH_PROBLEM(theirs, other)
+	EACH_ALERT(theirs, other)
 	{
 		const bool is_present = theirs->is_seen_here && incidents_is_current(table, other);
 		const bool has_progress = theirs->step && !is_forgotten(table, theirs) &&
-					  (!is_obsolete || problem_phase(theirs) == PHASE_DUE);
-		struct problem *ours =
+					  (!is_obsolete || alert_phase(theirs) == PHASE_DUE);
+		struct alert *ours =
 			is_present || has_progress ?
 				find_or_add_problem(table, &theirs->last, MERGED_PER_KIND_MAX) :
 				NULL;
@@ -181,46 +183,44 @@ void incidents_merge(struct incidents *table, const struct incidents *other)
 	}
 }
 
-static bool are_in_same_incident(const struct problem *one, const struct problem *other)
+static bool are_in_same_incident(const struct alert *one, const struct alert *other)
 {
-	return problem_phase(one) == PHASE_REPORTED && problem_phase(other) == PHASE_REPORTED &&
+	return alert_phase(one) == PHASE_REPORTED && alert_phase(other) == PHASE_REPORTED &&
 	       one->incident == other->incident && topic_of(one) == topic_of(other);
 }
 
 /* Returns whether each problem of that one's incident has been absent for its settling time, divided by `divisor`. */
-static bool incident_is_over(const struct incidents *table, const struct problem *member,
-			     int divisor)
+static bool incident_is_over(const struct incidents *table, const struct alert *member, int divisor)
 {
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	if (are_in_same_incident(problem, member) &&
 	    !is_older(table, problem->seen_at, settle_runs(problem) / divisor))
 		return false;
-	return problem_phase(member) == PHASE_REPORTED;
+	return alert_phase(member) == PHASE_REPORTED;
 }
 
 /* An event stays in Pacemaker's history. It may belong to a problem that became due just before or after it. */
-static bool is_new_event(const struct incidents *table, const struct problem *problem,
-			 long long time)
+static bool is_new_event(const struct incidents *table, const struct alert *problem, long long time)
 {
 	return time > problem->last.happened_at &&
-	       time > (problem_phase(problem) == PHASE_IDLE ? problem->changed_at :
-							      problem->due_at - table->interval);
+	       time > (alert_phase(problem) == PHASE_IDLE ? problem->changed_at :
+							    problem->due_at - table->interval);
 }
 
 static void apply_sighting(struct incidents *table, const struct sighting *sighting)
 {
 	const long long event = sighting->happened_at;
 	const struct sighting overflow = {.kind = sighting->kind, .subject = "others"};
-	struct problem *problem;
+	struct alert *problem;
 
 	if (event && is_older(table, event, RUNS_EVENT_AGE_MAX))
 		return;
-	problem = find_or_add_problem(table, sighting, PROBLEMS_PER_KIND_MAX) ?:
+	problem = find_or_add_problem(table, sighting, ALERTS_PER_KIND_MAX) ?:
 			  find_or_add_problem(table, &overflow, MERGED_PER_KIND_MAX + 1);
 	if (!problem || (event && !is_new_event(table, problem, event)))
 		return;
 	/* Its return is news, although other problems have kept its incident open. */
-	if (problem_phase(problem) == PHASE_REPORTED &&
+	if (alert_phase(problem) == PHASE_REPORTED &&
 	    is_older(table, problem->seen_at, settle_runs(problem)) &&
 	    !incident_is_over(table, problem, 1))
 		enter_phase(table, problem, PHASE_IDLE);
@@ -228,49 +228,49 @@ static void apply_sighting(struct incidents *table, const struct sighting *sight
 	problem->last.happened_at = MAX(problem->last.happened_at, event);
 	problem->is_seen_here = problem->is_present = true;
 	problem->seen_at = table->now;
-	if (event && problem_phase(problem) == PHASE_IDLE)
+	if (event && alert_phase(problem) == PHASE_IDLE)
 		enter_phase(table, problem, PHASE_DUE);
 }
 
 /* Returns whether `cause` makes it impossible to see whether the problem has ended. */
 static bool conceals(const struct sighting *cause, const struct sighting *problem)
 {
-	if (cause->kind == PROBLEM_DOWN || (cause->kind == PROBLEM_PLANNED && *cause->subject))
+	if (cause->kind == ALERT_DOWN || (cause->kind == ALERT_PLANNED && *cause->subject))
 		return !strcmp(cause->subject, problem->subject);
-	return (cause->kind == PROBLEM_NODE_LOST || cause->kind == PROBLEM_PLANNED) &&
+	return (cause->kind == ALERT_NODE_LOST || cause->kind == ALERT_PLANNED) &&
 	       !cause->happened_at && *cause->node && !strcmp(cause->node, problem->node);
 }
 
 static void sustain_concealed_problems(struct incidents *table,
 				       const struct observation *observation)
 {
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
 		bool is_concealed = observation->view != VIEW_COMPLETE;
 
 		for (size_t i = 0; i < observation->count; i++)
 			is_concealed |= conceals(&observation->sightings[i], &problem->last);
-		if (is_concealed && problem_phase(problem) != PHASE_IDLE)
+		if (is_concealed && alert_phase(problem) != PHASE_IDLE)
 			problem->seen_at = table->now;
 	}
 }
 
 /* A fenced node is offline like one that was shut down, but that is no planned work. */
-static bool is_unreported_planned_work(const struct incidents *table, const struct problem *problem)
+static bool is_unreported_planned_work(const struct incidents *table, const struct alert *problem)
 {
-	EACH_PROBLEM(loss, table)
-	if (loss->last.kind == PROBLEM_NODE_LOST && problem_phase(loss) != PHASE_IDLE &&
+	EACH_ALERT(loss, table)
+	if (loss->last.kind == ALERT_NODE_LOST && alert_phase(loss) != PHASE_IDLE &&
 	    !strcmp(loss->last.node, problem->last.node) && !is_older(table, loss->seen_at, 1))
 		return false;
-	return problem->last.kind == PROBLEM_PLANNED && problem->is_seen_here &&
-	       problem_phase(problem) == PHASE_IDLE;
+	return problem->last.kind == ALERT_PLANNED && problem->is_seen_here &&
+	       alert_phase(problem) == PHASE_IDLE;
 }
 
 static void update_grace_periods(struct incidents *table, enum cluster_view view)
 {
 	bool is_healthy = view == VIEW_COMPLETE;
 
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
 		is_healthy &= !problem->is_seen_here || topic_of(problem) != TOPIC_CLUSTER;
 		if (is_unreported_planned_work(table, problem))
@@ -284,51 +284,51 @@ static void update_grace_periods(struct incidents *table, enum cluster_view view
 	table->blind_runs = view >= VIEW_UNMONITORED ? 0 : table->blind_runs + 1;
 }
 
-static void count_sighting(struct incidents *table, struct problem *problem, enum cluster_view view)
+static void count_sighting(struct incidents *table, struct alert *problem, enum cluster_view view)
 {
-	const enum problem_kind kind = problem->last.kind;
+	const enum alert_kind kind = problem->last.kind;
 	const bool is_expected = kinds[kind].is_warning && table->now < table->planned_until;
 
-	if (!problem->is_seen_here || problem_phase(problem) != PHASE_IDLE)
+	if (!problem->is_seen_here || alert_phase(problem) != PHASE_IDLE)
 		return;
-	if (kind == PROBLEM_PLANNED ? !is_unreported_planned_work(table, problem) :
-				      table->starting_runs < RUNS_GRACE)
+	if (kind == ALERT_PLANNED ? !is_unreported_planned_work(table, problem) :
+				    table->starting_runs < RUNS_GRACE)
 		return;
 	/* Another partition may be serving. What this one sees only accompanies the loss of quorum. */
-	if (view == VIEW_UNRELIABLE && kind > PROBLEM_UNREADABLE)
+	if (view == VIEW_UNRELIABLE && kind > ALERT_UNREADABLE)
 		return;
 	if (++problem->sightings >= (is_expected ? RUNS_PLANNED : kinds[kind].sightings_needed))
 		enter_phase(table, problem, PHASE_DUE);
 }
 
 /* Returns whether the reported `cause` accounts for a problem, which then needs no message of its own. */
-static bool explains(const struct incidents *table, const struct problem *cause,
-		     const struct problem *problem)
+static bool explains(const struct incidents *table, const struct alert *cause,
+		     const struct alert *problem)
 {
-	const enum problem_kind kind = problem->last.kind;
-	const bool is_loss = cause->last.kind == PROBLEM_NODE_LOST;
+	const enum alert_kind kind = problem->last.kind;
+	const bool is_loss = cause->last.kind == ALERT_NODE_LOST;
 	const bool is_same_node = is_loss && !strcmp(cause->last.node, problem->last.node);
 
-	if (problem_phase(cause) != PHASE_REPORTED || cause->last.kind > PROBLEM_FAILURE ||
+	if (alert_phase(cause) != PHASE_REPORTED || cause->last.kind > ALERT_FAILURE ||
 	    is_older(table, cause->seen_at, RUNS_SETTLE))
 		return false;
 	if (kinds[kind]
 		    .is_warning) /* during the recovery, or while a node catches up after its return */
 		return !is_older(table, cause->changed_at, RUNS_GRACE) ||
 		       (is_loss && cause->seen_at < table->now);
-	if (kind == PROBLEM_FAILURE)
+	if (kind == ALERT_FAILURE)
 		return is_same_node || conceals(&cause->last, &problem->last);
 	/* The other side of a partition that has healed. */
-	return kind <= PROBLEM_UNREADABLE && is_same_node && !table->blind_runs;
+	return kind <= ALERT_UNREADABLE && is_same_node && !table->blind_runs;
 }
 
-static void join_explaining_incident(struct incidents *table, struct problem *problem)
+static void join_explaining_incident(struct incidents *table, struct alert *problem)
 {
-	const enum problem_phase phase = problem_phase(problem);
+	const enum alert_phase phase = alert_phase(problem);
 
 	if (phase == PHASE_REPORTED || (phase == PHASE_IDLE && !problem->is_seen_here))
 		return;
-	EACH_PROBLEM(cause, table)
+	EACH_ALERT(cause, table)
 	if (explains(table, cause, problem)) {
 		enter_phase(table, problem, PHASE_REPORTED);
 		problem->incident = cause->incident;
@@ -342,7 +342,7 @@ void incidents_observe(struct incidents *table, const struct observation *observ
 		apply_sighting(table, &observation->sightings[i]);
 	sustain_concealed_problems(table, observation);
 	update_grace_periods(table, observation->view);
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
 		count_sighting(table, problem, observation->view);
 		join_explaining_incident(table, problem);
@@ -369,18 +369,17 @@ static bool select_new_problems(struct incidents *table)
 {
 	bool is_due[TOPIC_COUNT] = {false}, has_selected = false;
 
-	EACH_PROBLEM(problem, table)
-	is_due[topic_of(problem)] |= problem_phase(problem) == PHASE_DUE &&
+	EACH_ALERT(problem, table)
+	is_due[topic_of(problem)] |= alert_phase(problem) == PHASE_DUE &&
 				     (is_older(table, problem->due_at, RUNS_GATHER) ||
 				      problem->due_at > table->now + table->interval);
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
-		const bool accompanies = problem_phase(problem) == PHASE_IDLE &&
-					 problem->is_present &&
-					 problem->last.kind != PROBLEM_PLANNED;
+		const bool accompanies = alert_phase(problem) == PHASE_IDLE &&
+					 problem->is_present && problem->last.kind != ALERT_PLANNED;
 
 		problem->is_selected = is_due[topic_of(problem)] &&
-				       (problem_phase(problem) == PHASE_DUE || accompanies);
+				       (alert_phase(problem) == PHASE_DUE || accompanies);
 		has_selected |= problem->is_selected;
 	}
 	return has_selected;
@@ -391,13 +390,13 @@ static bool select_resolved_problems(struct incidents *table)
 {
 	bool is_any_over = false;
 
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
-		if (problem_phase(problem) == PHASE_DUE)
+		if (alert_phase(problem) == PHASE_DUE)
 			return false;
 		is_any_over |= incident_is_over(table, problem, 1);
 	}
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	problem->is_selected = is_any_over && incident_is_over(table, problem, 2);
 	return is_any_over;
 }
@@ -422,7 +421,7 @@ void incidents_record_delivery(struct incidents *table, enum message_kind kind, 
 		return;
 	}
 	table->failed_deliveries = 0;
-	EACH_PROBLEM(problem, table)
+	EACH_ALERT(problem, table)
 	{
 		if (!problem->is_selected)
 			continue;

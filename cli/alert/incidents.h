@@ -13,23 +13,24 @@
 #include <stddef.h>
 
 /* The most serious comes first. */
-enum problem_kind {
-	PROBLEM_NO_QUORUM,
-	PROBLEM_UNREADABLE, /* the cluster's daemons hang or have failed */
-	PROBLEM_DOWN,
-	PROBLEM_NODE_LOST,
-	PROBLEM_FAILURE, /* an operation failed, or the node has given way */
-	PROBLEM_CERTIFICATE_EXPIRED,
-	PROBLEM_NO_FAILOVER,
-	PROBLEM_DEGRADED,
-	PROBLEM_BACKUP,
-	PROBLEM_CERTIFICATE_EXPIRING,
-	PROBLEM_PLANNED, /* standby, maintenance or an orderly shutdown */
-	PROBLEM_KIND_COUNT,
+enum alert_kind {
+	ALERT_NO_QUORUM,
+	ALERT_UNREADABLE, /* the cluster's daemons hang or have failed */
+	ALERT_DOWN,
+	ALERT_NODE_LOST,
+	ALERT_FAILURE, /* an operation failed, or the node has given way */
+	ALERT_CERTIFICATE_EXPIRED,
+	ALERT_NO_FAILOVER,
+	ALERT_DEGRADED,
+	ALERT_BACKUP,
+	ALERT_CERTIFICATE_EXPIRING,
+	ALERT_PLANNED, /* standby, maintenance or an orderly shutdown */
+	ALERT_REVIEW,  /* something to review, such as a kept conflict, which is no outage */
+	ALERT_KIND_COUNT,
 };
 
 /* Returns the name under which a kind is stored. */
-const char *problem_kind_name(enum problem_kind kind);
+const char *alert_kind_name(enum alert_kind kind);
 
 enum alert_runs {
 	RUNS_OUTAGE = 4,    /* for which an outage must be seen before it is due */
@@ -47,9 +48,10 @@ enum alert_runs {
 
 /* The kind, subject and node identify a problem. Either string may be empty. */
 struct sighting {
-	enum problem_kind kind;
-	char subject[96], node[64], text[160];
+	enum alert_kind kind;
+	char subject[96], node[64], text[320];
 	long long happened_at; /* of an event, such as fencing; 0 for a condition that lasts */
+	bool is_consequence;   /* of another sighting */
 };
 
 /* Copies the strings, each as one line of valid UTF-8, truncated to fit. */
@@ -69,14 +71,14 @@ struct observation {
 	size_t count;
 };
 
-enum problem_phase {
+enum alert_phase {
 	PHASE_IDLE,
 	PHASE_DUE,
 	PHASE_REPORTED,
 	PHASE_COUNT,
 };
 
-struct problem {
+struct alert {
 	struct sighting last; /* its happened_at is that of the latest event that was counted */
 
 	/* Shared with the other nodes. */
@@ -93,18 +95,18 @@ struct problem {
 	bool is_selected;    /* for the message that incidents_choose_message() has returned */
 };
 
-static inline enum problem_phase problem_phase(const struct problem *problem)
+static inline enum alert_phase alert_phase(const struct alert *problem)
 {
-	return (enum problem_phase)(problem->step % PHASE_COUNT);
+	return (enum alert_phase)(problem->step % PHASE_COUNT);
 }
 
 /* Further problems of a kind share one entry. Other nodes may have chosen other ones to keep. */
-#define PROBLEMS_PER_KIND_MAX 7
-#define MERGED_PER_KIND_MAX (2 * PROBLEMS_PER_KIND_MAX)
-#define PROBLEMS_MAX ((size_t)PROBLEM_KIND_COUNT * (MERGED_PER_KIND_MAX + 1))
+#define ALERTS_PER_KIND_MAX 7
+#define MERGED_PER_KIND_MAX (2 * ALERTS_PER_KIND_MAX)
+#define ALERTS_MAX ((size_t)ALERT_KIND_COUNT * (MERGED_PER_KIND_MAX + 1))
 
 struct incidents {
-	struct problem problems[PROBLEMS_MAX];
+	struct alert problems[ALERTS_MAX];
 	size_t count;
 	long long now, interval;
 

@@ -94,15 +94,15 @@ void message_release(struct message *message)
 }
 
 /* Appends the selected or the other open problems, most serious first. Returns the first, or NULL. */
-static const struct problem *list_problems(const struct incidents *table, bool selected,
-					   const char *heading, struct buf *text)
+static const struct alert *list_problems(const struct incidents *table, bool selected,
+					 const char *heading, struct buf *text)
 {
-	const struct problem *first = NULL;
+	const struct alert *first = NULL;
 
-	for (enum problem_kind kind = 0; kind < PROBLEM_KIND_COUNT; kind++)
+	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
 		for (size_t i = 0; i < table->count; i++) {
-			const struct problem *problem = &table->problems[i];
-			const bool is_idle = problem_phase(problem) == PHASE_IDLE;
+			const struct alert *problem = &table->problems[i];
+			const bool is_idle = alert_phase(problem) == PHASE_IDLE;
 			const time_t since = (time_t)(is_idle ? table->now : problem->due_at);
 			struct tm tm = {0};
 			char date[32] = "";
@@ -124,7 +124,7 @@ void message_describe(struct message *message, const struct incidents *table,
 		      enum message_kind kind, const char *cluster)
 {
 	const bool is_resolved = kind == MESSAGE_RESOLVED;
-	const struct problem *first = list_problems(
+	const struct alert *first = list_problems(
 		table, true, is_resolved ? "Resolved:\n" : "New problems:\n", &message->body);
 	size_t count = 0;
 

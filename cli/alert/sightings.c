@@ -14,7 +14,7 @@
 #include "cli/timeline/events.h"
 #include "command/json_members.h"
 
-struct sighting *observation_add(struct observation *observation, enum problem_kind kind,
+struct sighting *observation_add(struct observation *observation, enum alert_kind kind,
 				 const char *subject, const char *node, const char *format, ...)
 {
 	struct sighting sighting = {.kind = kind};
@@ -31,15 +31,14 @@ struct sighting *observation_add(struct observation *observation, enum problem_k
 
 void observation_add_offline_node(struct observation *observation, const char *node)
 {
-	observation_add(observation, PROBLEM_PLANNED, "", node, "the cluster is stopped on %s",
-			node);
+	observation_add(observation, ALERT_PLANNED, "", node, "the cluster is stopped on %s", node);
 }
 
 static void add_failure(struct observation *observation, const char *resource, const char *node,
 			const char *reason, long long time)
 {
 	if (time > 0)
-		observation_add(observation, PROBLEM_FAILURE, resource, node, "%s failed on %s%s%s",
+		observation_add(observation, ALERT_FAILURE, resource, node, "%s failed on %s%s%s",
 				resource, node, *reason ? ": " : "", reason)
 			->happened_at = time;
 }
@@ -92,7 +91,7 @@ static void add_failures(struct observation *observation, const struct status_in
 				   *name = xml_attr_or_empty(node, "name");
 
 			if (cib_node_has_given_way(input->cib, name, id))
-				observation_add(observation, PROBLEM_FAILURE, id, name,
+				observation_add(observation, ALERT_FAILURE, id, name,
 						"%s has left %s, which could not serve it", id,
 						name);
 		}
@@ -106,7 +105,7 @@ static void add_fencing_events(struct observation *observation, const struct clu
 
 		if (time > 0 && xml_attr_equals(event, "status", "success") &&
 		    !xml_attr_equals(event, "action", "on"))
-			observation_add(observation, PROBLEM_NODE_LOST, "", node, "%s was fenced",
+			observation_add(observation, ALERT_NODE_LOST, "", node, "%s was fenced",
 					node)
 				->happened_at = time;
 	}
@@ -121,13 +120,12 @@ static bool add_node_state(struct observation *observation, const xmlNode *node)
 		return false;
 	if (!strcmp(status, "unclean") ||
 	    (!strcmp(status, "offline") && xml_attr_is_true(node, "expected_up")))
-		observation_add(observation, PROBLEM_NODE_LOST, "", name, "%s was lost", name);
+		observation_add(observation, ALERT_NODE_LOST, "", name, "%s was lost", name);
 	else if (word_is_in(status, "offline shutdown"))
 		observation_add_offline_node(observation, name);
 	else if (word_is_in(status, "standby maintenance") &&
 		 !xml_attr_is_true(node, "standby_onfail"))
-		observation_add(observation, PROBLEM_PLANNED, "", name, "%s is in %s", name,
-				status);
+		observation_add(observation, ALERT_PLANNED, "", name, "%s is in %s", name, status);
 	else
 		return false;
 	return true;
@@ -150,11 +148,11 @@ static void add_resource(struct observation *observation, const struct status_in
 	if (observation->view == VIEW_UNMONITORED)
 		return;
 	if (is_left_to_administrator(state_find_resource(input->state, id)))
-		observation_add(observation, PROBLEM_PLANNED, id, "", "%s is unmanaged", id);
+		observation_add(observation, ALERT_PLANNED, id, "", "%s is unmanaged", id);
 	else if (state == NAGIOS_CRITICAL)
-		observation_add(observation, PROBLEM_DOWN, id, "", "%s is down", id);
+		observation_add(observation, ALERT_DOWN, id, "", "%s is down", id);
 	else if (state != NAGIOS_OK || !json_get_bool(item, "healthy"))
-		observation_add(observation, PROBLEM_DEGRADED, id, "", "%s is degraded: %s", id,
+		observation_add(observation, ALERT_DEGRADED, id, "", "%s is degraded: %s", id,
 				text);
 }
 
@@ -175,10 +173,10 @@ static void add_item(struct observation *observation, const struct status_input 
 	    !strcmp(name, CERTIFICATE_NOTICE_SUBJECT) || !strcmp(name, BACKUP_NOTICE_SUBJECT))
 		return;
 	if (!strcmp(list->json_path, "failover"))
-		observation_add(observation, PROBLEM_NO_FAILOVER, name, "",
+		observation_add(observation, ALERT_NO_FAILOVER, name, "",
 				"no node could take over %s", name);
 	else
-		observation_add(observation, PROBLEM_DEGRADED, name,
+		observation_add(observation, ALERT_DEGRADED, name,
 				is_failure ? json_string_or_empty(item, "node") : "", "%s: %s",
 				name, text);
 }
@@ -199,7 +197,7 @@ static void add_backup_problems(struct observation *observation, const struct ci
 		AUTO_BUF struct buf text = BUF_INIT;
 
 		if (backup_describe_problem(&backup, subjects[i].problem, &text))
-			observation_add(observation, PROBLEM_BACKUP, subjects[i].name, "", "%s: %s",
+			observation_add(observation, ALERT_BACKUP, subjects[i].name, "", "%s: %s",
 					BACKUP_NOTICE_SUBJECT, text.data);
 	}
 }
@@ -209,10 +207,10 @@ static void add_certificate(struct observation *observation, enum certificate_st
 			    const char *node)
 {
 	if (state == CERTIFICATE_EXPIRED)
-		observation_add(observation, PROBLEM_CERTIFICATE_EXPIRED, "", node,
+		observation_add(observation, ALERT_CERTIFICATE_EXPIRED, "", node,
 				"the site's certificate on %s has expired", node);
 	if (state == CERTIFICATE_EXPIRED || state == CERTIFICATE_EXPIRING)
-		observation_add(observation, PROBLEM_CERTIFICATE_EXPIRING, "", node,
+		observation_add(observation, ALERT_CERTIFICATE_EXPIRING, "", node,
 				"the renewal of the site's certificate on %s is overdue", node);
 }
 
@@ -222,18 +220,18 @@ static enum cluster_view add_cluster_state(struct observation *observation,
 	static const char *const options[] = {"maintenance-mode", "stop-all-resources"};
 
 	if (state->stale_reason || !state->dc) {
-		observation_add(observation, PROBLEM_UNREADABLE, "", node, "%s: %s", node,
+		observation_add(observation, ALERT_UNREADABLE, "", node, "%s: %s", node,
 				state->stale_reason ?: "no DC has been elected");
 		return VIEW_UNRELIABLE;
 	}
 	if (!state->has_quorum) {
-		observation_add(observation, PROBLEM_NO_QUORUM, "", node, "%s has no quorum", node);
+		observation_add(observation, ALERT_NO_QUORUM, "", node, "%s has no quorum", node);
 		return VIEW_UNRELIABLE;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		if (xml_attr_is_true(state->cluster_options, options[i])) {
-			observation_add(observation, PROBLEM_PLANNED, "cluster", "",
-					"%s is enabled", options[i]);
+			observation_add(observation, ALERT_PLANNED, "cluster", "", "%s is enabled",
+					options[i]);
 			return VIEW_UNMONITORED;
 		}
 	return VIEW_COMPLETE;

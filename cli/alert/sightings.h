@@ -7,7 +7,7 @@
 #include "cli/status/summary.h"
 
 /* Returns the new sighting, which stays valid until the next one is added. */
-struct sighting *observation_add(struct observation *observation, enum problem_kind kind,
+struct sighting *observation_add(struct observation *observation, enum alert_kind kind,
 				 const char *subject, const char *node, const char *format, ...)
 	PRINTF_LIKE(5, 6);
 

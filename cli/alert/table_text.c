@@ -9,16 +9,16 @@
 #define TABLE_VERSION 1
 #define TABLE_NUMBER_MAX (1LL << 40) /* so that no calculation overflows */
 
-static json_t *problem_to_json(const struct problem *problem, bool has_local_members)
+static json_t *alert_to_json(const struct alert *problem, bool has_local_members)
 {
 	const struct sighting *last = &problem->last;
 	const bool has_text = has_local_members || problem->is_seen_here ||
-			      problem_phase(problem) != PHASE_IDLE;
+			      alert_phase(problem) != PHASE_IDLE;
 	json_t *json = exit_if_alloc_failed(
 		json_pack("{s:s, s:s, s:s, s:s, s:I, s:I, s:I, s:I, s:b}", "kind",
-			  problem_kind_name(last->kind), "subject", last->subject, "node",
-			  last->node, "text", has_text ? last->text : "", "step", problem->step,
-			  "changed", problem->changed_at, "due", problem->due_at, "incident",
+			  alert_kind_name(last->kind), "subject", last->subject, "node", last->node,
+			  "text", has_text ? last->text : "", "step", problem->step, "changed",
+			  problem->changed_at, "due", problem->due_at, "incident",
 			  problem->incident, "present", problem->is_seen_here));
 
 	if (has_local_members) {
@@ -34,7 +34,7 @@ void table_format_local(const struct incidents *table, struct buf *text)
 	json_t *problems = json_array();
 
 	for (size_t i = 0; i < table->count; i++)
-		json_append(problems, problem_to_json(&table->problems[i], true));
+		json_append(problems, alert_to_json(&table->problems[i], true));
 	json_dump_and_free(json_pack("{s:i, s:I, s:o, s:I, s:I, s:I, s:I, s:I}", "version",
 				     TABLE_VERSION, "time", table->now, "problems", problems,
 				     "starting_runs", table->starting_runs, "blind_runs",
@@ -51,7 +51,7 @@ void table_format_shared(const struct incidents *table, struct buf *text)
 
 	for (size_t i = 0; i < table->count; i++)
 		if (table->problems[i].step || table->problems[i].is_seen_here)
-			json_append(problems, problem_to_json(&table->problems[i], false));
+			json_append(problems, alert_to_json(&table->problems[i], false));
 	json_dump_and_free(json_pack("{s:i, s:I, s:o}", "version", TABLE_VERSION, "time", heartbeat,
 				     "problems", problems),
 			   JSON_COMPACT, text);
@@ -64,11 +64,11 @@ static long long read_number(const json_t *object, const char *key)
 	return MAX(0, MIN(number, TABLE_NUMBER_MAX));
 }
 
-static void add_problem(struct incidents *table, enum problem_kind kind, const json_t *json)
+static void add_problem(struct incidents *table, enum alert_kind kind, const json_t *json)
 {
-	struct problem *problem = &table->problems[table->count++];
+	struct alert *problem = &table->problems[table->count++];
 
-	*problem = (struct problem){
+	*problem = (struct alert){
 		.last = {.kind = kind, .happened_at = read_number(json, "happened")},
 		.step = read_number(json, "step"),
 		.changed_at = read_number(json, "changed"),
@@ -96,9 +96,9 @@ bool table_parse(const char *text, size_t length, struct incidents *ret_table)
 	ret_table->failed_deliveries = read_number(json, "failed_deliveries");
 	ret_table->retry_at = read_number(json, "retry");
 	JSON_EACH(problem, json_object_get(json, "problems"))
-		for (enum problem_kind kind = 0; kind < PROBLEM_KIND_COUNT; kind++)
-			if (json_member_equals(problem, "kind", problem_kind_name(kind)) &&
-			    ret_table->count < PROBLEMS_MAX)
+		for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
+			if (json_member_equals(problem, "kind", alert_kind_name(kind)) &&
+			    ret_table->count < ALERTS_MAX)
 				add_problem(ret_table, kind, problem);
 	return true;
 }

@@ -53,7 +53,7 @@ static unsigned int bit(int node)
 }
 
 /* Replaces the observers of a problem; none ends it. Returns the problem. */
-static struct sighting *show(unsigned int observers, enum problem_kind kind, const char *subject,
+static struct sighting *show(unsigned int observers, enum alert_kind kind, const char *subject,
 			     const char *node)
 {
 	struct fact *fact = cluster->facts;
@@ -68,7 +68,7 @@ static struct sighting *show(unsigned int observers, enum problem_kind kind, con
 	return &fact->sighting;
 }
 
-static void happen(enum problem_kind kind, const char *subject, int node)
+static void happen(enum alert_kind kind, const char *subject, int node)
 {
 	show(ALL, kind, subject, names[node])->happened_at = cluster->now;
 }
@@ -139,8 +139,8 @@ static void pass(long long runs)
 static void lose_power(int node)
 {
 	cluster->off |= bit(node);
-	happen(PROBLEM_NODE_LOST, "", node);
-	show(ALL, PROBLEM_PLANNED, "", names[node]);
+	happen(ALERT_NODE_LOST, "", node);
+	show(ALL, ALERT_PLANNED, "", names[node]);
 }
 
 /* The node finds only the table that it has saved. */
@@ -155,7 +155,7 @@ static void boot(int node)
 		saved->problems[i].is_seen_here = false;
 	incidents_merge(&booted->table, saved);
 	cluster->off &= ~bit(node);
-	show(0, PROBLEM_PLANNED, "", names[node]);
+	show(0, ALERT_PLANNED, "", names[node]);
 }
 
 static void play_once(void (*story)(void), int alignment)
@@ -190,17 +190,17 @@ static void play_first_variant(void **state)
 static void power_loss_with_consequences(void)
 {
 	lose_power(one);
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(2 * MINUTES, "P");
-	show(0, PROBLEM_DOWN, "db", "");
-	show(ALL, PROBLEM_NO_FAILOVER, "db", "");
+	show(0, ALERT_DOWN, "db", "");
+	show(ALL, ALERT_NO_FAILOVER, "db", "");
 	expect_after(15 * MINUTES, "P");
 	boot(one);
-	show(0, PROBLEM_NO_FAILOVER, "db", "");
-	show(ALL, PROBLEM_DEGRADED, "www", "");
-	happen(PROBLEM_FAILURE, "db", one);
+	show(0, ALERT_NO_FAILOVER, "db", "");
+	show(ALL, ALERT_DEGRADED, "www", "");
+	happen(ALERT_FAILURE, "db", one);
 	expect_after(10 * MINUTES, "P");
-	show(0, PROBLEM_DEGRADED, "www", "");
+	show(0, ALERT_DEGRADED, "www", "");
 	expect_after(10 * MINUTES, "PR");
 }
 
@@ -214,7 +214,7 @@ static void node_that_reboots_within_a_run(void)
 static void sender_is_lost(void)
 {
 	cluster->mute = ALL;
-	happen(PROBLEM_FAILURE, "db", other);
+	happen(ALERT_FAILURE, "db", other);
 	expect_after(2 * MINUTES, "");
 	lose_power(one);
 	cluster->mute = 0;
@@ -226,25 +226,25 @@ static void sender_is_lost(void)
 static void only_one_node_can_send(void)
 {
 	cluster->mute = ALL & ~bit(one);
-	show(bit(other), PROBLEM_CERTIFICATE_EXPIRING, "", names[other]);
+	show(bit(other), ALERT_CERTIFICATE_EXPIRING, "", names[other]);
 	expect_after(10 * MINUTES, "P");
-	show(0, PROBLEM_CERTIFICATE_EXPIRING, "", names[other]);
+	show(0, ALERT_CERTIFICATE_EXPIRING, "", names[other]);
 	expect_after(10 * MINUTES, "PR");
 }
 
 static void minor_problems_hide_nothing(void)
 {
-	show(bit(one), PROBLEM_CERTIFICATE_EXPIRING, "", names[one]);
+	show(bit(one), ALERT_CERTIFICATE_EXPIRING, "", names[one]);
 	expect_after(4 * MINUTES, "P");
-	show(ALL, PROBLEM_DEGRADED, "db", names[one]);
+	show(ALL, ALERT_DEGRADED, "db", names[one]);
 	expect_after(4 * MINUTES, "PP");
 	lose_power(one);
-	show(0, PROBLEM_DEGRADED, "db", names[one]);
+	show(0, ALERT_DEGRADED, "db", names[one]);
 	expect_after(10 * MINUTES, "PPP");
 	boot(one);
-	show(ALL, PROBLEM_DEGRADED, "db", names[one]);
+	show(ALL, ALERT_DEGRADED, "db", names[one]);
 	expect_after(10 * MINUTES, "PPPR");
-	show(0, PROBLEM_DEGRADED, "db", names[one]);
+	show(0, ALERT_DEGRADED, "db", names[one]);
 	expect_after(10 * MINUTES, "PPPRR");
 }
 
@@ -252,44 +252,44 @@ static void open_loss_hides_nothing(void)
 {
 	lose_power(one);
 	expect_after(2 * MINUTES, "P");
-	happen(PROBLEM_FAILURE, "db", other);
+	happen(ALERT_FAILURE, "db", other);
 	expect_after(2 * MINUTES, "PP");
 	expect_after(6 * MINUTES, "PPR");
-	show(ALL, PROBLEM_NO_FAILOVER, "www", "");
+	show(ALL, ALERT_NO_FAILOVER, "www", "");
 	expect_after(4 * MINUTES, "PPRP");
-	show(ALL, PROBLEM_BACKUP, "backup", "");
+	show(ALL, ALERT_BACKUP, "backup", "");
 	expect_after(4 * MINUTES, "PPRPP");
 }
 
 static void problem_returns_within_an_open_incident(void)
 {
-	show(ALL, PROBLEM_DOWN, "db", "");
-	show(ALL, PROBLEM_DEGRADED, "web", "");
+	show(ALL, ALERT_DOWN, "db", "");
+	show(ALL, ALERT_DEGRADED, "web", "");
 	expect_after(3 * MINUTES, "P");
-	show(0, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_DOWN, "db", "");
 	expect_after(10 * MINUTES, "P");
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(3 * MINUTES, "PP");
 }
 
 static void outage_resolves_no_warning(void)
 {
-	show(ALL, PROBLEM_NO_FAILOVER, "db", "");
+	show(ALL, ALERT_NO_FAILOVER, "db", "");
 	expect_after(4 * MINUTES, "P");
-	show(0, PROBLEM_NO_FAILOVER, "db", "");
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_NO_FAILOVER, "db", "");
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(10 * MINUTES, "PP");
-	show(0, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_DOWN, "db", "");
 	expect_after(10 * MINUTES, "PPR");
 }
 
 static void partition(const char *during, const char *after)
 {
 	cluster->isolated = bit(one);
-	show(bit(one), PROBLEM_NO_QUORUM, "", names[one]);
-	show(bit(one), PROBLEM_DOWN, "db", "");
-	show(bit(one), PROBLEM_NODE_LOST, "", names[other]);
-	show(ALL & ~bit(one), PROBLEM_NODE_LOST, "", names[one]);
+	show(bit(one), ALERT_NO_QUORUM, "", names[one]);
+	show(bit(one), ALERT_DOWN, "db", "");
+	show(bit(one), ALERT_NODE_LOST, "", names[other]);
+	show(ALL & ~bit(one), ALERT_NODE_LOST, "", names[one]);
 	expect_after(10 * MINUTES, during);
 	cluster->isolated = cluster->mute = 0;
 	cluster->fact_count = 0;
@@ -309,35 +309,35 @@ static void partition_without_mail_in_the_minority(void)
 
 static void planned_work_is_silent(void)
 {
-	show(ALL, PROBLEM_PLANNED, "", names[one]);
-	show(ALL, PROBLEM_NO_FAILOVER, "db", "");
+	show(ALL, ALERT_PLANNED, "", names[one]);
+	show(ALL, ALERT_NO_FAILOVER, "db", "");
 	expect_after(15 * MINUTES, "");
-	show(0, PROBLEM_PLANNED, "", names[one]);
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_PLANNED, "", names[one]);
+	show(ALL, ALERT_DOWN, "db", "");
 	pass(1);
-	show(0, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_DOWN, "db", "");
 	pass(4 * MINUTES);
-	show(0, PROBLEM_NO_FAILOVER, "db", "");
+	show(0, ALERT_NO_FAILOVER, "db", "");
 	expect_after(5 * MINUTES, "");
 }
 
 static void outage_during_planned_work(void)
 {
-	show(ALL, PROBLEM_PLANNED, "", names[one]);
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(ALL, ALERT_PLANNED, "", names[one]);
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(3 * MINUTES, "P");
-	show(0, PROBLEM_DOWN, "db", "");
+	show(0, ALERT_DOWN, "db", "");
 	expect_after(5 * MINUTES, "PR");
 }
 
 static void unmanaging_resolves_no_outage(void)
 {
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(3 * MINUTES, "P");
-	show(0, PROBLEM_DOWN, "db", "");
-	show(ALL, PROBLEM_PLANNED, "db", "");
+	show(0, ALERT_DOWN, "db", "");
+	show(ALL, ALERT_PLANNED, "db", "");
 	expect_after(15 * MINUTES, "P");
-	show(0, PROBLEM_PLANNED, "db", "");
+	show(0, ALERT_PLANNED, "db", "");
 	expect_after(5 * MINUTES, "PR");
 }
 
@@ -345,25 +345,25 @@ static void slow_start_is_silent_until_the_grace_period_ends(void)
 {
 	for (int i = 0; i < NODE_COUNT; i++)
 		boot(i);
-	show(ALL, PROBLEM_DOWN, "db", "");
+	show(ALL, ALERT_DOWN, "db", "");
 	expect_after(5 * MINUTES, "");
 	expect_after(3 * MINUTES, "P");
 }
 
 static void forgotten_standby(void)
 {
-	show(ALL, PROBLEM_PLANNED, "", names[one]);
-	show(ALL, PROBLEM_NO_FAILOVER, "db", "");
+	show(ALL, ALERT_PLANNED, "", names[one]);
+	show(ALL, ALERT_NO_FAILOVER, "db", "");
 	expect_after(59 * MINUTES, "");
 	expect_after(15 * MINUTES, "P");
-	show(ALL, PROBLEM_DEGRADED, "www", "");
+	show(ALL, ALERT_DEGRADED, "www", "");
 	expect_after(4 * MINUTES, "PP");
 }
 
 static void mail_server_is_down_for_hours(void)
 {
 	cluster->mute = ALL;
-	happen(PROBLEM_FAILURE, "db", one);
+	happen(ALERT_FAILURE, "db", one);
 	expect_after(5 * HOURS, "");
 	assert_in_range(cluster->attempts, 3 * 5, 3 * (5 * 4 + 7));
 	for (int i = 0; i < NODE_COUNT; i++)
@@ -383,10 +383,10 @@ static void node_returns_after_days(void)
 	cluster->now += 3LL * 24 * 3600;
 	boot(one);
 	expect_after(10 * MINUTES, "PR");
-	show(ALL, PROBLEM_DEGRADED, "db", "");
+	show(ALL, ALERT_DEGRADED, "db", "");
 	expect_after(5 * MINUTES, "PRP");
 	cluster->off = bit(one);
-	show(0, PROBLEM_DEGRADED, "db", "");
+	show(0, ALERT_DEGRADED, "db", "");
 	expect_after(5 * MINUTES, "PRPR");
 	cluster->now += 3LL * 24 * 3600;
 	pass(1);
@@ -401,9 +401,9 @@ static void flapping_does_not_flood(void)
 	for (size_t i = 0; i < ARRAY_SIZE(periods); i++) {
 		memset(cluster->messages, 0, sizeof(cluster->messages));
 		for (int minute = 0; minute < 8 * 60; minute += periods[i]) {
-			show(ALL, PROBLEM_DOWN, "db", "");
+			show(ALL, ALERT_DOWN, "db", "");
 			pass(periods[i] * MINUTES / 2);
-			show(0, PROBLEM_DOWN, "db", "");
+			show(0, ALERT_DOWN, "db", "");
 			pass(periods[i] * MINUTES / 2);
 		}
 		pass(3 * HOURS);
@@ -419,7 +419,7 @@ static void many_problems_share_a_message(void)
 		char name[16];
 
 		(void)snprintf(name, sizeof(name), "ip%d", i);
-		show(ALL, PROBLEM_DOWN, name, "");
+		show(ALL, ALERT_DOWN, name, "");
 	}
 	expect_after(3 * MINUTES, "P");
 	cluster->fact_count = 0;

@@ -38,7 +38,7 @@ static void list_sightings(const struct planted *planted, struct buf *list)
 	observation_add_status(&observation, &input, summary, "n1");
 	for (size_t i = 0; i < observation.count; i++)
 		buf_addf(list, "%s%s:%s@%s", i ? " " : "",
-			 problem_kind_name(observation.sightings[i].kind),
+			 alert_kind_name(observation.sightings[i].kind),
 			 observation.sightings[i].subject, observation.sightings[i].node);
 }
 
@@ -78,7 +78,7 @@ static void test_each_backup_problem_is_seen_separately(void **state)
 			       summary, "n1");
 	assert_int_equal(observation.count, 3);
 	for (size_t i = 0; i < observation.count; i++)
-		assert_int_equal(observation.sightings[i].kind, PROBLEM_BACKUP);
+		assert_int_equal(observation.sightings[i].kind, ALERT_BACKUP);
 	assert_string_equal(observation.sightings[0].subject, "failed");
 	assert_string_equal(observation.sightings[1].subject, "damaged");
 	assert_string_equal(observation.sightings[2].subject, "expiry");
