@@ -9,6 +9,7 @@
 #include "base/buf.h"
 #include "base/fault.h"
 #include "base/line.h"
+#include "ocf/degraded_code.h"
 #include "ocf/record.h"
 #include "rsync/config.h"
 
@@ -92,7 +93,7 @@ static enum role_state health_evaluate_source(const struct rsync_status *s, stru
 	}
 	/* The source keeps serving while a loss of quorum is unconfirmed. */
 	if (s->serving && !s->failing) {
-		if (s->has_conflicts || s->has_warning || s->source_hook_failed)
+		if (s->has_warning || s->source_hook_failed)
 			(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
 		return ROLE_ACTIVE;
 	}
@@ -103,8 +104,8 @@ static enum role_state health_evaluate_source(const struct rsync_status *s, stru
 	return ROLE_ACTIVE_DEGRADED;
 }
 
-enum role_state health_evaluate(const struct rsync_config *config, const struct rsync_status *s,
-				struct fault *fault)
+static enum role_state evaluate_without_conflicts(const struct rsync_config *config,
+						  const struct rsync_status *s, struct fault *fault)
 {
 	const long long lag = s->lag_s * 1000;
 	const bool has_error = s->deletions_held || s->dir_check_failed || s->failing;
@@ -120,6 +121,30 @@ enum role_state health_evaluate(const struct rsync_config *config, const struct 
 	else
 		return ROLE_STANDBY;
 	return config->lag_fail && lag > config->lag_fail ? ROLE_FAILED : ROLE_STANDBY_DEGRADED;
+}
+
+bool health_has_only_conflicts(const struct rsync_config *config, const struct rsync_status *s)
+{
+	struct fault other = FAULT_INIT;
+
+	(void)evaluate_without_conflicts(config, s, &other);
+	return s->has_conflicts && !other.kind;
+}
+
+enum role_state health_evaluate(const struct rsync_config *config, const struct rsync_status *s,
+				struct fault *fault)
+{
+	if (!health_has_only_conflicts(config, s))
+		return evaluate_without_conflicts(config, s, fault);
+	(void)fault_set(fault, FAULT_GENERIC, 0, "%s", s->message);
+	return s->is_source ? ROLE_ACTIVE : ROLE_STANDBY_DEGRADED;
+}
+
+const char *health_degraded_code(const struct rsync_config *config, const struct rsync_status *s)
+{
+	if (health_has_only_conflicts(config, s))
+		return DEGRADED_CONFLICTS;
+	return s->obstacle_is_certificate ? DEGRADED_CREDENTIALS : NULL;
 }
 
 const char *health_takeover_obstacle(const struct rsync_status *s)

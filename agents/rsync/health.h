@@ -44,5 +44,13 @@ int rsync_status_parse(const char *text, struct rsync_status *ret_status); /* 0 
 enum role_state health_evaluate(const struct rsync_config *config,
 				const struct rsync_status *status, struct fault *fault);
 
+/* Returns whether the instance keeps conflicts, and would be healthy without them. Only then are they reported. */
+bool health_has_only_conflicts(const struct rsync_config *config,
+			       const struct rsync_status *status);
+
+/* Returns the code (ocf/degraded_code.h) for the reason that health_evaluate() gives, or NULL. */
+const char *health_degraded_code(const struct rsync_config *config,
+				 const struct rsync_status *status);
+
 /* Returns why the node can neither take over nor remain the source, or NULL. The text may be part of `status`. */
 const char *health_takeover_obstacle(const struct rsync_status *status);

@@ -20,7 +20,6 @@
 #include "host/lockfile.h"
 #include "host/spawn.h"
 #include "ocf/agent.h"
-#include "ocf/degraded_code.h"
 #include "ocf/attribute_cache.h"
 #include "ocf/call.h"
 #include "ocf/role.h"
@@ -78,7 +77,7 @@ static enum role_state rsync_evaluate_health(struct call *call, const struct rsy
 	struct rsync_status status;
 
 	if (runs && !rsync_query_status(call, ctl, &status)) {
-		call->degraded_code = status.obstacle_is_certificate ? DEGRADED_CREDENTIALS : NULL;
+		call->degraded_code = health_degraded_code(config, &status);
 		return health_evaluate(config, &status, &call->fault);
 	}
 	if (runs && daemon_ctl_pid(ctl))

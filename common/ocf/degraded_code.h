@@ -12,3 +12,8 @@
 	"write-conflict" /* a database cannot apply the other primary's transactions */
 #define DEGRADED_CREDENTIALS                                                                       \
 	"credentials" /* a login or certificate that a failover needs is unusable */
+
+/* A replicated directory keeps conflicts for the administrator to review, and has no other problem. */
+#define DEGRADED_CONFLICTS "conflicts"
+/* The start of every text with that code. Releases up to 0.4.0 publish only the text. */
+#define DEGRADED_CONFLICTS_PHRASE "local files were saved as conflicts in "

@@ -11,6 +11,7 @@
 #include "base/attr.h"
 #include "base/buf.h"
 #include "base/fault.h"
+#include "ocf/degraded_code.h"
 #include "rsync/config.h"
 #include "rsync/health.h"
 
@@ -108,11 +109,51 @@ static void test_daemon_status_maps_to_resource_state(void **state)
 	}
 }
 
+static void test_conflicts_have_their_code_only_without_another_problem(void **state)
+{
+	const struct rsync_config config = {.lag_degraded = 300000};
+	static const struct {
+		struct rsync_status status;
+		const char *code;
+	} rows[] = {
+		{{.quorate = true}, DEGRADED_CONFLICTS},
+		{{.quorate = true, .lag_s = 300}, DEGRADED_CONFLICTS},
+		{{.is_source = true, .serving = true}, DEGRADED_CONFLICTS},
+		{{.lag_s = 301}, ""},
+		{{.failing = true}, ""},
+		{{.deletions_held = true}, ""},
+		{{.dir_check_failed = true}, ""},
+		{{.has_warning = true}, ""},
+		{{.obstacle = "outdated"}, ""},
+		{{.obstacle = "expired", .obstacle_is_certificate = true}, DEGRADED_CREDENTIALS},
+		{{.is_source = true}, ""},
+		{{.is_source = true, .serving = true, .failing = true}, ""},
+		{{.is_source = true, .serving = true, .dir_check_failed = true}, ""},
+		{{.is_source = true, .serving = true, .has_warning = true}, ""},
+		{{.is_source = true, .serving = true, .source_hook_failed = true}, ""},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct rsync_status status = rows[i].status;
+		struct fault fault = FAULT_INIT;
+
+		assert_string_not_equal(health_degraded_code(&config, &status) ?: "",
+					DEGRADED_CONFLICTS);
+		status.has_conflicts = true;
+		assert_string_equal(health_degraded_code(&config, &status) ?: "", rows[i].code);
+		(void)health_evaluate(&config, &status, &fault);
+		assert_int_not_equal(fault.kind, FAULT_NONE);
+		if (*status.obstacle)
+			assert_string_equal(fault.reason, status.obstacle);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rsync_daemon_status_round_trip),
 		cmocka_unit_test(test_daemon_status_maps_to_resource_state),
+		cmocka_unit_test(test_conflicts_have_their_code_only_without_another_problem),
 	};
 
 	return cmocka_run_group_tests_name("rsync-health", tests, NULL, NULL);

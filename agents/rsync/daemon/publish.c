@@ -12,6 +12,7 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "daemon/ready.h"
+#include "ocf/degraded_code.h"
 #include "ocf/readiness_report.h"
 #include "rsync/config.h"
 #include "rsync/daemon/daemon.h"
@@ -49,10 +50,6 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 			d->instance.config->directory);
 	else if (s->source_hook_failed && !s->failing && !copy->rejected_as_source)
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", hook);
-	else if (s->has_conflicts && !copy->rejected_as_source && !(s->is_source && s->failing))
-		(void)snprintf(s->message, sizeof(s->message),
-			       "local files were saved as conflicts in %.120s",
-			       copy->pass_history.newest_conflict_dir);
 	else
 		(void)snprintf(s->message, sizeof(s->message), "%.150s", copy->source_role_error);
 }
@@ -60,7 +57,7 @@ static void select_status_text(const struct daemon *d, const char *error, struct
 static bool status_reports_problem(const struct rsync_status *s)
 {
 	return !s->quorate || s->failing || s->dir_check_failed || s->deletions_held ||
-	       s->has_conflicts || s->source_hook_failed || *s->obstacle;
+	       s->source_hook_failed || *s->obstacle;
 }
 
 /* Returns this node's bits of NODE_FLAGS_FILTER_DIGEST. */
@@ -123,8 +120,7 @@ struct rsync_status daemon_status(const struct daemon *d)
 		.deletions_held = target.deletions_held && !deploying,
 		.failing = serves ? d->local_source_failing || source.watcher_status.watch_error :
 				    (target.failing && !deploying) ||
-					    *hooks_first_error(&d->instance.hooks) ||
-					    *copy->pass_history.newest_conflict_dir,
+					    *hooks_first_error(&d->instance.hooks),
 		.has_conflicts = *copy->pass_history.newest_conflict_dir,
 		.source_hook_failed = serves && d->instance.config->source_hooks &&
 				      *hooks_first_error(&d->instance.hooks),
@@ -154,6 +150,10 @@ struct rsync_status daemon_status(const struct daemon *d)
 			"%.80s is on a read-only filesystem: repair it, or run quorate switchover",
 			d->instance.config->directory);
 	}
+	if (health_has_only_conflicts(d->instance.config, &status))
+		(void)snprintf(status.message, sizeof(status.message),
+			       DEGRADED_CONFLICTS_PHRASE "%.120s",
+			       copy->pass_history.newest_conflict_dir);
 	return status;
 }
 
@@ -258,6 +258,18 @@ static uint16_t count_messages_ahead(const struct daemon *d)
 	return (uint16_t)MIN(target.received_sequence - target.applied_sequence, UINT16_MAX);
 }
 
+/* The state message has room for one text, and conflicts are the least urgent. */
+static const char *select_text_for_peers(const struct daemon *d, const struct rsync_status *status)
+{
+	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
+
+	if (*status->message && !health_has_only_conflicts(d->instance.config, status))
+		return status->message;
+	if (scan->paths_warning.length)
+		return scan->paths_warning.data;
+	return scan->sqlite_warning.length ? scan->sqlite_warning.data : status->message;
+}
+
 void publish_to_peers(void *data)
 {
 	struct daemon *d = data;
@@ -268,7 +280,6 @@ void publish_to_peers(void *data)
 				       .pending_paths = (uint32_t)status.pending_paths,
 				       .lag_s = (uint32_t)status.lag_s,
 				       .messages_ahead = count_messages_ahead(d)};
-	const struct unreplicated_scan *scan = &d->instance.unreplicated_scan;
 	struct lineage lineage = d->local_copy.state.lineage;
 
 	if (is_first_election(d))
@@ -278,9 +289,7 @@ void publish_to_peers(void *data)
 		state.port = (uint16_t)d->instance.config->port;
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
-		       *status.message		  ? status.message :
-		       scan->paths_warning.length ? scan->paths_warning.data :
-						    scan->sqlite_warning.data);
+		       select_text_for_peers(d, &status));
 	loop_timer_clear(&d->state_send_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_send_timer, PUBLISH_SCORE_DELAY_MS);
