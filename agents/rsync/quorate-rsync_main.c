@@ -17,6 +17,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/line.h"
+#include "base/shell.h"
 #include "command/dispatch.h"
 #include "command/lookup.h"
 #include "command/query.h"
@@ -26,6 +27,7 @@
 #include "daemon/handover.h"
 #include "ocf/record.h"
 #include "rsync/config.h"
+#include "rsync/conflict_report.h"
 #include "rsync/daemon/daemon.h"
 #include "rsync/health.h"
 #include "rsync/state/changes.h"
@@ -45,11 +47,12 @@
 
 struct conflicts_command {
 	const char *directory; /* the replicated one */
-	bool from_trash;
+	bool from_trash, replace;
 	const char *since, *to_directory; /* the options, or NULL */
 	const char *restore_path; /* SET[/PATH], or with `since` a PATH or "."; NULL: list all */
-	int destination_fd;
-	struct changes restored_paths; /* original paths, oldest version first */
+	int destination_fd, conflict_store_fd;
+	struct conflict_report *report; /* if set, it prints the list */
+	struct changes restored_paths;	/* original paths, oldest version first */
 	struct fault *fault;
 	int first_error;
 };
@@ -199,8 +202,41 @@ static void print_sanitized(FILE *stream, const char *prefix, const char *path)
 	(void)fprintf(stream, "%s %s\n", prefix, clean);
 }
 
-/* Moves an entry to its original path below the destination. Never overwrites. */
-static int cli_restore_entry(int store, const struct fs_entry *saved, int destination)
+/* Saves the file that a restore will replace as a new conflict. Returns 0, or -EAGAIN if it has changed meanwhile. */
+static int cli_save_replaced_file(const struct conflicts_command *v, struct fs_entry *current)
+{
+	const struct conflict_set_id set = {.created_at = time(NULL)};
+	const struct fs_entry before = *current;
+	int r = conflicts_save(v->conflict_store_fd, &set, v->destination_fd, current, false);
+
+	if (r >= 0)
+		r = entry_stat(current);
+	if (r)
+		return r;
+	if (!entry_same_inode(&before, current) ||
+	    statx_time_ns(before.st.stx_mtime) != statx_time_ns(current->st.stx_mtime))
+		return -EAGAIN;
+	print_sanitized(stdout, "saved as a new conflict: the replaced version of", current->path);
+	return 0;
+}
+
+/*
+ * Unlike a hard link, a rename and a copy both cause an event that the source announces. A file with
+ * other names is copied, or writes to it would change them too.
+ */
+static int cli_move_or_copy(const struct fs_entry *from, const struct fs_entry *to, bool replace)
+{
+	if (from->st.stx_nlink == 1 && !renameat2(from->parent_fd, from->name, to->parent_fd,
+						  to->name, replace ? 0 : RENAME_NOREPLACE))
+		return 0;
+	if (replace && unlinkat(to->parent_fd, to->name, 0) < 0)
+		return -errno;
+	return entry_copy(from, to, true);
+}
+
+/* Moves an entry to its original path below the destination. Overwrites only a file that it has saved. */
+static int cli_restore_entry(const struct conflicts_command *v, int store,
+			     const struct fs_entry *saved)
 {
 	const char *path = strchr(saved->path, '/') + 1;
 	AUTO_FREE char *name = strndup(saved->path, (size_t)(path - 1 - saved->path));
@@ -208,25 +244,24 @@ static int cli_restore_entry(int store, const struct fs_entry *saved, int destin
 	AUTO_BUF struct buf inside = BUF_INIT;
 	AUTO_CLOSE int set = -1;
 	int r = name ? entry_open_directory(store, name, &set) : -ENOMEM;
-	bool moved;
+	bool exists;
 
 	buf_addf(&inside, "%s%s", path, entry_is_directory(saved) ? "/." : "");
 	if (r || buf_error(&inside))
 		return r ? r : -ENOMEM;
-	r = entry_open_creating_parents(destination, inside.data, set, &to);
+	r = entry_open_creating_parents(v->destination_fd, inside.data, set, &to);
 	if (!r && entry_is_directory(saved)) {
 		(void)conflicts_remove(store, saved);
 		return 0;
 	}
-	if (r != -ENOENT)
-		return r ? r : -EEXIST;
-	/*
-	 * Unlike a hard link, a rename and a copy both cause an event that the source announces. A
-	 * file with other names is copied, or writes to it would change them too.
-	 */
-	moved = saved->st.stx_nlink == 1 &&
-		!renameat2(saved->parent_fd, saved->name, to.parent_fd, to.name, RENAME_NOREPLACE);
-	r = moved ? 0 : entry_copy(saved, &to, true);
+	exists = !r;
+	if (exists && entry_is_directory(&to))
+		return -EISDIR;
+	if (exists)
+		r = v->replace ? cli_save_replaced_file(v, &to) : -EEXIST;
+	if (r && (exists || r != -ENOENT))
+		return r;
+	r = cli_move_or_copy(saved, &to, exists);
 	if (!r)
 		r = conflicts_remove(store, saved);
 	if (r < 0)
@@ -252,6 +287,13 @@ static bool trash_entry_was_modified(const struct fs_entry *e)
 	       statx_time_ns(e->st.stx_mtime) <= statx_time_ns(e->st.stx_ctime);
 }
 
+static const char *cli_restore_hint(const struct conflicts_command *v, int error)
+{
+	if (error == -EEXIST && !v->to_directory)
+		return "; add --replace, which keeps the current file as a conflict, or restore it elsewhere with --to";
+	return error == -EEXIST || error == -EISDIR ? "; restore it elsewhere with --to" : "";
+}
+
 static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct fs_entry *e)
 {
 	const char *path = strchr(e->path, '/') + 1;
@@ -268,6 +310,10 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct
 	if (v->from_trash && !directory && trash_entry_was_modified(e))
 		print_sanitized(stderr, "warning: modified through a hard link while in the trash:",
 				e->path);
+	if (v->report) {
+		conflict_report_add_local_file(v->report, e->st.stx_size, e->path);
+		return;
+	}
 	if (!v->restore_path) {
 		(void)snprintf(size, sizeof(size), "%12llu", (unsigned long long)e->st.stx_size);
 		print_sanitized(stdout, size, e->path);
@@ -276,11 +322,10 @@ static void cli_visit_saved_entry(struct conflicts_command *v, int store, struct
 	changes_add(&v->restored_paths, CHANGE_FILE, path);
 	if (!v->from_trash)
 		conflict_backup_forget(v->directory, e);
-	r = cli_restore_entry(store, e, v->destination_fd);
+	r = cli_restore_entry(v, store, e);
 	if (r && !v->first_error)
 		v->first_error = fault_set(v->fault, FAULT_GENERIC, r, "cannot restore %s: %s%s",
-					   e->path, strerror(-r),
-					   r == -EEXIST ? "; restore it elsewhere with --to" : "");
+					   e->path, strerror(-r), cli_restore_hint(v, r));
 }
 
 /* Visits either the CONFLICTS_LEGACY_SET_SUFFIX sets or the others, oldest first. */
@@ -321,6 +366,7 @@ static int cli_list_or_restore(const struct rsync_config *config, struct conflic
 		return r;
 	v->directory = config->directory;
 	v->destination_fd = top_fd;
+	v->conflict_store_fd = store;
 	if (store >= 0)
 		list_or_restore_saved_files(v, store, v->from_trash);
 	if (trash >= 0)
@@ -344,9 +390,50 @@ static int cli_require_source_role(const struct local_daemon *daemon, struct fau
 
 	if (r || !strncmp(status.data, "source=1 ", 9))
 		return r;
-	return fault_set(
-		fault, FAULT_GENERIC, -EINVAL,
-		"cannot restore in place on a target: promote this node first, or use --to DIRECTORY and copy the files to the source");
+	return fault_set(fault, FAULT_GENERIC, -EINVAL, "cannot restore in place on a target");
+}
+
+/* Prints the commands that make this node the source and repeat the restore. Returns the exit status. */
+static int cli_refuse_restore_on_target(const struct command_line *line, const char *resource,
+					const struct conflicts_command *v)
+{
+	AUTO_NODE_LIST struct node_list nodes = NODE_LIST_INIT;
+	AUTO_FREE char *name = strdup(v->restore_path);
+	AUTO_BUF struct buf text = BUF_INIT;
+	const struct node *own = node_list_read(&nodes, NULL) ? NULL :
+								node_by_id(&nodes, nodes.local_id);
+
+	if (name)
+		line_sanitize(name);
+	shell_format(&text, "    quorate switchover --to %s %s\n    quorate-rsync restore ",
+		     own ? own->name : "NODE", resource);
+	buf_adds(&text, v->replace ? "--replace " : "");
+	buf_adds(&text, v->from_trash ? "--trash " : "");
+	if (v->since)
+		shell_format(&text, "--since %s ", v->since);
+	buf_adds(&text, *v->restore_path == '-' ? "-- " : "");
+	shell_format(&text, "%s %s\n", name ?: v->restore_path, resource);
+	(void)command_fail(
+		line,
+		"cannot restore in place on a target: promote this node first, or restore elsewhere with --to DIRECTORY. Run here:");
+	(void)fputs(text.data, stderr);
+	return COMMAND_FAILED;
+}
+
+/* Runs "conflicts --all". This node's store is read directly, so its list is never truncated. */
+static int cli_list_all_nodes(const struct command_line *line, const struct local_daemon *daemon,
+			      const struct rsync_config *config, struct conflicts_command *v)
+{
+	AUTO_CONFLICT_REPORT struct conflict_report report = {
+		.line = line, .daemon = daemon, .config = config};
+	const int status = conflict_report_query(&report);
+
+	if (status)
+		return status;
+	report.local_is_source = !cli_require_source_role(daemon, NULL);
+	v->report = &report;
+	return conflict_report_finish(&report,
+				      cli_list_or_restore(config, v) ? v->fault->reason : NULL);
 }
 
 static bool cli_is_valid_timestamp(const char *text)
@@ -356,6 +443,16 @@ static bool cli_is_valid_timestamp(const char *text)
 
 	return time - text == 8 &&
 	       (!*time || (digits && digits <= 6 && !(digits % 2) && !time[digits + 1]));
+}
+
+static const char *cli_find_option_error(const struct command_line *line,
+					 const struct conflicts_command *v)
+{
+	if (v->since && !cli_is_valid_timestamp(v->since))
+		return "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]";
+	if (command_has_option(line, "all") && (v->from_trash || v->since))
+		return "--all cannot be combined with --trash or --since";
+	return v->replace && v->to_directory ? "--replace cannot be combined with --to" : NULL;
 }
 
 /* The backup of the conflicts may be in the state directory, which the daemon's environment can override. */
@@ -384,16 +481,17 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	AUTO_CONFIG struct rsync_config *config = NULL;
 	struct fault fault = FAULT_INIT;
 	struct conflicts_command v = {.from_trash = command_has_option(line, "trash"),
+				      .replace = command_has_option(line, "replace"),
 				      .since = command_option_value(line, "since"),
 				      .to_directory = command_option_value(line, "to"),
 				      .restore_path = name ? name : conflict,
 				      .fault = &fault};
+	const char *usage_error = cli_find_option_error(line, &v);
 	struct local_daemon daemon;
 	int r;
 
-	if (v.since && !cli_is_valid_timestamp(v.since))
-		return command_usage_error(line,
-					   "--since needs a time in UTC as YYYYMMDD[-HH[MM[SS]]]");
+	if (usage_error)
+		return command_usage_error(line, "%s", usage_error);
 	if (name && *name && name[strlen(name) - 1] == '/')
 		name[strlen(name) - 1] = '\0';
 	if (name && !strncmp(name, "./", 2))
@@ -405,10 +503,17 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	r = record_load(&record, daemon.run_base_path);
 	if (!r)
 		r = config_read(&record, &config, &fault);
-	if (!r && conflict && !v.to_directory)
+	if (!r && command_has_option(line, "all"))
+		return cli_list_all_nodes(line, &daemon, config, &v);
+	if (!r && conflict && !v.to_directory) {
 		r = cli_require_source_role(&daemon, &fault);
+		if (r == -EINVAL)
+			return cli_refuse_restore_on_target(line, daemon.resource_name, &v);
+	}
 	if (!r)
 		r = cli_list_or_restore(config, &v);
+	if (!r && !restores && !v.from_trash)
+		conflict_report_mention_other_nodes(&daemon);
 	changes_clear(&v.restored_paths);
 	return r ? command_fail(line, "%s", *fault.reason ? fault.reason : strerror(-r)) :
 		   COMMAND_OK;
@@ -499,12 +604,29 @@ static int run_daemon(const struct command_line *line)
 	return daemon_run(line->operands[0]);
 }
 
+#define TRASH_OPTION                                                                               \
+	{                                                                                          \
+		"trash", NULL, "use the trash: files that replication deleted or overwrote", NULL, \
+			0                                                                          \
+	}
+#define SINCE_OPTION                                                                               \
+	{                                                                                          \
+		"since", "TIME", "only files saved since YYYYMMDD[-HH[MM[SS]]], in UTC", NULL, 0   \
+	}
+
+static const struct command_option conflicts_options[] = {
+	{"all", NULL, "list the conflicts of all nodes", NULL, 0},
+	TRASH_OPTION,
+	SINCE_OPTION,
+	{.name = NULL}};
+
 static const struct command_option restore_options[] = {
 	{"to", "DIRECTORY", "restore below this directory, not in place", command_complete_files,
 	 0},
-	/* "conflicts" has the remaining ones. */
-	{"trash", NULL, "use the trash: files that replication deleted or overwrote", NULL, 0},
-	{"since", "TIME", "only files saved since YYYYMMDD[-HH[MM[SS]]], in UTC", NULL, 0},
+	{"replace", NULL, "replace an existing file, and keep that file as a new conflict", NULL,
+	 0},
+	TRASH_OPTION,
+	SINCE_OPTION,
 	{.name = NULL}};
 
 static const struct command restore_command = {
@@ -537,7 +659,7 @@ static const struct command *const commands[] = {
 			 "return to the previous snapshot (mode=snapshot, on the source)",
 			 ignored_options),
 	RESOURCE_COMMAND("conflicts", cli_run_conflicts_or_restore,
-			 "list the local files that were saved as conflicts", restore_options + 1),
+			 "list the local files that were saved as conflicts", conflicts_options),
 	&restore_command,
 	&renew_daemon_command,
 	&(const struct command){.name = "daemon",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the rsync agent's messages between nodes. An accepted message must contain only valid
- * paths, and its changes must survive a round trip.
+ * paths, and its changes or conflicts must survive a round trip.
  */
 
 #include <stdint.h>
@@ -44,13 +44,36 @@ static void write_again(const struct sync_message *received, struct changes *cha
 	}
 }
 
+/* The files must fill the message exactly, and be written as they were read. */
+static void write_conflicts_again(const struct sync_message *received)
+{
+	AUTO_BUF struct buf files = BUF_INIT, bytes = BUF_INIT;
+	struct listed_conflict file;
+	struct sync_message d;
+	size_t offset = 0;
+	bool fits = true;
+
+	demand(received->extent <= CONFLICT_LIST_UNREADABLE);
+	while (message_next_conflict(received, &offset, &file))
+		fits = fits && message_add_conflict(&files, &file);
+	demand(offset == received->paths_length && fits == (offset <= CONFLICT_LIST_BYTES_MAX));
+	demand(!message_encode_conflict_list(received->extent, &files, &bytes));
+	demand(!message_decode(bytes.data, bytes.length, &d));
+	demand(d.kind == MESSAGE_CONFLICT_LIST && d.extent == received->extent);
+	demand(d.paths_length == files.length && !memcmp(d.paths, received->paths, d.paths_length));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_CHANGES struct changes changes = CHANGES_INIT(1000);
 	struct sync_message received;
 
-	if (message_decode(data, size, &received))
+	if (message_decode(data, size, &received) || received.kind == MESSAGE_CONFLICT_QUERY)
 		return 0;
+	if (received.kind == MESSAGE_CONFLICT_LIST) {
+		write_conflicts_again(&received);
+		return 0;
+	}
 	if (received.kind != MESSAGE_CHANGES) {
 		demand(received.kind == MESSAGE_STATE || received.kind == MESSAGE_LINEAGE);
 		demand(received.lineage.parent_count <= LINEAGE_PARENTS_MAX);

@@ -147,6 +147,45 @@ static void test_rejects_malformed_rsync_cluster_messages(void **state)
 	assert_int_equal(message_decode(bytes.data, bytes.length, &d), -EBADMSG);
 }
 
+/* Releases up to 0.4.0 do not know the header's flags of an envelope, so clearing them shows what those see. */
+static void assert_earlier_release_drops(struct buf *bytes)
+{
+	const size_t flags_offset = 5;
+	struct sync_message d;
+
+	bytes->data[flags_offset] = 0;
+	assert_int_equal(message_decode(bytes->data, bytes->length, &d), 0);
+	assert_int_equal(d.kind, MESSAGE_LINEAGE);
+	assert_true(d.sender_state.flags & NODE_FLAG_RESENT_FOR_OLD_PEERS);
+}
+
+static void test_full_conflict_list_round_trips_in_one_message(void **state)
+{
+	const struct listed_conflict sent = {.size = 1ULL << 40, .name = "set/two\nlines\xff"};
+	AUTO_BUF struct buf files = BUF_INIT, bytes = BUF_INIT, query = BUF_INIT;
+	struct listed_conflict file;
+	struct sync_message d;
+	size_t count = 0;
+
+	while (message_add_conflict(&files, &sent))
+		count++;
+	assert_int_equal(message_encode_conflict_list(CONFLICT_LIST_TRUNCATED, &files, &bytes), 0);
+	assert_int_equal(message_decode(bytes.data, bytes.length - 1, &d), -EBADMSG);
+	assert_int_equal(message_decode(bytes.data, bytes.length, &d), 0);
+	assert_int_equal(d.kind, MESSAGE_CONFLICT_LIST);
+	assert_int_equal(d.extent, CONFLICT_LIST_TRUNCATED);
+	for (size_t offset = 0; message_next_conflict(&d, &offset, &file); count--) {
+		assert_int_equal(file.size, sent.size);
+		assert_string_equal(file.name, sent.name);
+	}
+	assert_int_equal(count, 0);
+	assert_earlier_release_drops(&bytes);
+	assert_int_equal(message_encode_conflict_query(&query), 0);
+	assert_int_equal(message_decode(query.data, query.length, &d), 0);
+	assert_int_equal(d.kind, MESSAGE_CONFLICT_QUERY);
+	assert_earlier_release_drops(&query);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -156,6 +195,7 @@ int main(void)
 		cmocka_unit_test(test_node_state_message_round_trip),
 		cmocka_unit_test(test_rejects_malformed_rsync_cluster_messages),
 		cmocka_unit_test(test_generation_history_message_round_trip),
+		cmocka_unit_test(test_full_conflict_list_round_trips_in_one_message),
 	};
 
 	return cmocka_run_group_tests_name("rsync-message", tests, NULL, NULL);

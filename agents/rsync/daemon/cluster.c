@@ -55,6 +55,11 @@ static void cluster_on_message(struct peer from, const void *bytes, size_t lengt
 			c->ops->on_file_changes(&message, c->callback_data);
 		return;
 	}
+	if (message.kind == MESSAGE_CONFLICT_QUERY || message.kind == MESSAGE_CONFLICT_LIST) {
+		if (from.nodeid != c->instance->nodes.local_id)
+			c->ops->on_conflict_message(from.nodeid, &message, c->callback_data);
+		return;
+	}
 	/* This node's state was recorded when it was sent. */
 	if (from.nodeid != c->instance->nodes.local_id &&
 	    !(message.sender_state.flags & NODE_FLAG_RESENT_FOR_OLD_PEERS)) {

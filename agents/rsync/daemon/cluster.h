@@ -18,6 +18,9 @@ struct cluster_ops {
 
 	void (*on_file_changes)(const struct sync_message *changes, void *data);
 
+	/* Called for another node's conflict query or conflict list. */
+	void (*on_conflict_message)(uint32_t node, const struct sync_message *message, void *data);
+
 	/* Called when daemons have joined or left; `source_left` if the source was among them. */
 	void (*on_membership)(bool source_left, void *data);
 

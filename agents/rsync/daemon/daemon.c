@@ -371,6 +371,8 @@ static void requests_dispatch(struct control_request *request, const char *line,
 		on_sync_request(request, line, d);
 	else if (!strcmp(line, "progress"))
 		on_progress_request(request, d);
+	else if (!strcmp(line, "conflicts") || !strcmp(line, "conflicts --all"))
+		conflict_query_on_request(&d->conflict_query, request, strstr(line, "--all"));
 	else if (!strcmp(line, "accept"))
 		accept_local_copy(d, request);
 	else if (!strcmp(line, "rollback"))
@@ -421,6 +423,7 @@ static void daemon_on_tick(void *data)
 	trash_enforce_limits(&d->instance.ctx);
 	conflicts_find_newest_set(d->instance.config,
 				  d->local_copy.pass_history.newest_conflict_dir);
+	publish_conflicts_if_changed(d);
 	if (conflicts_are_inside(d->instance.config))
 		conflict_backup_update_if_due(&d->instance.ctx);
 	if (d->instance.config->mode == CONFIG_MODE_SNAPSHOT)
@@ -453,6 +456,14 @@ static void daemon_on_node_state(const struct node_table_entry *now, void *data)
 	if (now->state.flags & NODE_FLAG_STATE_QUERY)
 		publish_to_peers(d);
 	requests_answer_status_if_due(d);
+}
+
+static void daemon_on_conflict_message(uint32_t node, const struct sync_message *message,
+				       void *data)
+{
+	struct daemon *d = data;
+
+	conflict_query_on_message(&d->conflict_query, node, message);
 }
 
 static void daemon_on_membership(bool source_left, void *data)
@@ -564,6 +575,7 @@ static void daemon_on_reexec_timer(void *data)
 	}
 	d->reexec_state = REEXEC_STATE_INIT;
 	d->status_request_count = 0;
+	conflict_query_cancel(&d->conflict_query);
 	control_server_pass_to_reexec(&d->control_server, &d->reexec_state);
 	/*
 	 * The source first announces that there is no source, because the others would treat its
@@ -591,6 +603,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	static const struct cluster_ops cluster_ops = {
 		.on_node_state = daemon_on_node_state,
 		.on_file_changes = follower_on_changes,
+		.on_conflict_message = daemon_on_conflict_message,
 		.on_membership = daemon_on_membership,
 		.on_corosync_connection = daemon_on_corosync_connection,
 		.quorum.on_changed = daemon_on_quorum,
@@ -615,6 +628,7 @@ static int daemon_join_cluster(struct daemon *d, struct fault *fault)
 	loop_timer_init(&d->resume_serving_timer, loop, role_change_resume_serving, d);
 	loop_timer_init(&d->ready_timeout_timer, loop, publish_startup_done, d);
 	loop_timer_init(&d->reexec_timer, loop, daemon_on_reexec_timer, d);
+	conflict_query_init(&d->conflict_query, &d->cluster, loop);
 	r = follower_start(d, fault);
 	if (!r)
 		r = cluster_open(&d->cluster, &d->instance, &cluster_ops, d, fault);
@@ -635,6 +649,7 @@ static void daemon_shut_down(struct daemon *d)
 {
 	source_stop(&d->local_source);
 	follower_stop(d);
+	conflict_query_cancel(&d->conflict_query);
 	quorum_close(&d->cluster.quorum);
 	peers_close(&d->cluster.peers);
 	local_copy_close(&d->local_copy);

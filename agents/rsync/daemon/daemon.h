@@ -15,6 +15,7 @@
 #include "daemon/handover.h"
 #include "daemon/server.h"
 #include "rsync/daemon/cluster.h"
+#include "rsync/daemon/conflict_query.h"
 #include "rsync/daemon/instance.h"
 #include "rsync/daemon/local_copy.h"
 #include "rsync/health.h"
@@ -77,6 +78,7 @@ struct daemon {
 	struct status_request status_requests[CONTROL_CLIENTS_MAX]; /* oldest first */
 	size_t status_request_count;
 	struct loop_timer status_request_timer;
+	struct conflict_query conflict_query;
 
 	/* State for replacing this executable, or for resuming after a replacement. */
 	struct loop_timer reexec_timer;
@@ -140,6 +142,8 @@ struct daemon {
 	struct loop_timer state_send_timer, score_timer;
 	struct async_attribute attributes[DAEMON_ATTRIBUTE_COUNT];
 	enum currency currency;
+	uint64_t
+		announced_conflicts_hash; /* of the newest set of conflicts, at the last state message */
 	/* when this node last followed the source, or there was no other; in monotonic seconds */
 	long long not_cut_off_at;
 	unsigned int lagging_ticks; /* consecutive ticks with a lasting replication lag */
@@ -198,6 +202,7 @@ void publish_score_soon(struct daemon *d);
 void publish_attributes(struct daemon *d);
 void publish_to_peers(void *data);
 void publish_to_peers_soon(struct daemon *d);
+void publish_conflicts_if_changed(struct daemon *d);
 void publish_state_and_query_peers(struct daemon *d);
 void publish_startup_done(void *data);
 void publish_startup_done_if_scored(struct daemon *d);

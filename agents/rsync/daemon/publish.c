@@ -11,6 +11,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/hash.h"
 #include "daemon/ready.h"
 #include "ocf/degraded_code.h"
 #include "ocf/readiness_report.h"
@@ -279,7 +280,9 @@ void publish_to_peers(void *data)
 				       .flags = build_state_message_flags(d, &status),
 				       .pending_paths = (uint32_t)status.pending_paths,
 				       .lag_s = (uint32_t)status.lag_s,
-				       .messages_ahead = count_messages_ahead(d)};
+				       .messages_ahead = count_messages_ahead(d),
+				       .lists_conflicts = true,
+				       .has_conflicts = status.has_conflicts};
 	struct lineage lineage = d->local_copy.state.lineage;
 
 	if (is_first_election(d))
@@ -290,6 +293,7 @@ void publish_to_peers(void *data)
 	}
 	(void)snprintf(state.error, sizeof(state.error), "%.120s",
 		       select_text_for_peers(d, &status));
+	d->announced_conflicts_hash = hash_text(d->local_copy.pass_history.newest_conflict_dir);
 	loop_timer_clear(&d->state_send_timer);
 	if (cluster_send_state(&d->cluster, &lineage, &state) == -ENOBUFS)
 		loop_timer_set(&d->state_send_timer, PUBLISH_SCORE_DELAY_MS);
@@ -303,6 +307,13 @@ void publish_to_peers_soon(struct daemon *d)
 {
 	if (!d->state_send_timer.is_armed)
 		loop_timer_set(&d->state_send_timer, PUBLISH_STATE_DELAY_MS);
+}
+
+void publish_conflicts_if_changed(struct daemon *d)
+{
+	if (d->announced_conflicts_hash !=
+	    hash_text(d->local_copy.pass_history.newest_conflict_dir))
+		publish_to_peers_soon(d);
 }
 
 void publish_state_and_query_peers(struct daemon *d)

@@ -18,6 +18,7 @@
 #include "rsync/state/trusted_path.h"
 
 #define CONFLICTS_SAVE_ATTEMPTS_MAX 1000 /* maximum versions of one path saved within one second */
+#define CONFLICTS_SEARCH_STEPS_MAX 1000	 /* the search for a file runs on the event loop */
 #define CONFLICTS_DATE_FORMAT "%Y%m%d-%H%M%S"
 #define CONFLICTS_SET_NAME_GLOB "[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]-[0-9]*-*[0-9]"
 
@@ -167,21 +168,50 @@ bool conflicts_measure_step(struct dir_walk *walk, uint64_t *bytes)
 	return true;
 }
 
+void conflicts_store_path(const struct rsync_config *config, struct buf *path)
+{
+	if (config->conflict_dir)
+		buf_adds(path, config->conflict_dir);
+	else if (conflicts_are_inside(config))
+		buf_addf(path, "%s/" CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME,
+			 config->directory);
+	else
+		buf_addf(path, "%s" SNAPSHOTS_DIR_SUFFIX "/" SNAPSHOT_CONFLICTS_NAME,
+			 config->directory);
+}
+
+/* Removing a set's last file with rm(1) leaves its directories. A search that uses up *steps proves nothing. */
+static bool set_may_contain_files(int store, const char *set, int *steps)
+{
+	AUTO_DIR_WALK struct dir_walk walk = DIR_WALK_INIT;
+
+	for (walk_start(&walk, store, set, NULL); --*steps > 0;) {
+		if (walk_is_seeking_replicated(&walk))
+			continue;
+		if (!walk_next_replicated(&walk))
+			return walk.error && walk.error != -ENOENT;
+		if (!entry_is_directory(&walk.entry))
+			break;
+	}
+	return true;
+}
+
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX])
 {
 	AUTO_CONFLICT_SET_LIST struct conflict_set_list sets = {.items = NULL};
-	const char *below = conflicts_are_inside(config) ?
-				    "/" CONFIG_PRIVATE_DIR "/" CONFLICTS_SUBDIR_NAME :
-				    SNAPSHOTS_DIR_SUFFIX "/" SNAPSHOT_CONFLICTS_NAME;
+	AUTO_BUF struct buf store_path = BUF_INIT;
 	AUTO_CLOSE int store = -1;
+	int steps = CONFLICTS_SEARCH_STEPS_MAX;
 
 	*path = '\0';
+	conflicts_store_path(config, &store_path);
 	if (!conflicts_open(config, false, &store, NULL))
 		sets = conflicts_list_sets(store);
-	for (int i = sets.count - 1; i >= 0 && !*path; i--)
-		if (!conflict_set_is_legacy(sets.items[i]->d_name))
-			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.380s%s/%.95s",
-				       config->conflict_dir ? config->conflict_dir :
-							      config->directory,
-				       config->conflict_dir ? "" : below, sets.items[i]->d_name);
+	for (int i = sets.count - 1; i >= 0 && !*path; i--) {
+		const char *set = sets.items[i]->d_name;
+
+		if (!conflict_set_is_legacy(set) && set_may_contain_files(store, set, &steps))
+			(void)snprintf(path, CONFLICTS_PATH_MAX, "%.400s/%.95s", store_path.data,
+				       set);
+	}
 }

@@ -14,6 +14,7 @@
 
 #include "base/attr.h"
 
+struct buf;
 struct dirent;
 struct fs_entry;
 struct dir_walk;
@@ -68,5 +69,7 @@ uint64_t conflicts_entry_used_bytes(const struct fs_entry *entry);
 /* Adds those of the next entry in a walk of the store. Returns false at its end. */
 bool conflicts_measure_step(struct dir_walk *walk, uint64_t *bytes);
 
-/* Finds the absolute path of the newest set of conflicts, or "" if there is none. */
+void conflicts_store_path(const struct rsync_config *config, struct buf *path); /* appends it */
+
+/* Finds the absolute path of the newest set that contains a file, or "" if there is none. */
 void conflicts_find_newest_set(const struct rsync_config *config, char path[CONFLICTS_PATH_MAX]);

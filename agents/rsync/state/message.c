@@ -13,6 +13,18 @@
 #define MESSAGE_MAGIC 0x51725331U /* "QrS1"; change it when the message layout changes */
 #define MESSAGE_FLAG_FULL_SYNC 1U
 #define MESSAGE_FLAG_MORE_FOLLOWS 2U /* earlier releases ignore it */
+/* Releases up to 0.4.0 ignore the following flags. */
+#define MESSAGE_FLAG_LISTS_CONFLICTS 4U
+#define MESSAGE_FLAG_HAS_CONFLICTS 8U
+#define MESSAGE_FLAG_ENVELOPE                                                                      \
+	16U /* an empty history, then the kind and content of another message */
+
+/* Releases up to 0.4.0 parse at most this many positions of a history, and ignore what follows them. */
+#define ENVELOPE_POSITION_COUNT (LINEAGE_PARENTS_MAX + 2)
+#define ENVELOPE_POSITION "0:0:0 "
+#define ENVELOPE_BODY_SIZE                                                                         \
+	(sizeof(struct wire_node_state) + 1 +                                                      \
+	 ENVELOPE_POSITION_COUNT * (sizeof(ENVELOPE_POSITION) - 1))
 
 struct message_header {
 	uint32_t magic;
@@ -77,6 +89,8 @@ static int encode_wire_state(struct message_header head, const struct reported_s
 		.lag_s = htobe32(state->lag_s),
 	};
 
+	head.flags |= (state->lists_conflicts ? MESSAGE_FLAG_LISTS_CONFLICTS : 0) |
+		      (state->has_conflicts ? MESSAGE_FLAG_HAS_CONFLICTS : 0);
 	head.messages_ahead = htobe16(state->messages_ahead);
 	memcpy(body.address, state->address.bytes, sizeof(body.address));
 	buf_add(bytes, &head, sizeof(head));
@@ -100,6 +114,85 @@ int message_encode_lineage(const struct lineage *lineage, const struct reported_
 	buf_add(bytes, "", 1);
 	lineage_print(lineage, bytes);
 	return buf_error(bytes);
+}
+
+static void encode_envelope(enum message_kind kind, struct buf *bytes)
+{
+	const struct reported_state dropped = {.flags = NODE_FLAG_RESENT_FOR_OLD_PEERS};
+	struct message_header head = message_header(MESSAGE_LINEAGE, 0, 0);
+
+	head.flags = MESSAGE_FLAG_ENVELOPE;
+	(void)encode_wire_state(head, &dropped, bytes);
+	buf_add(bytes, "", 1);
+	for (int i = 0; i < ENVELOPE_POSITION_COUNT; i++)
+		buf_adds(bytes, ENVELOPE_POSITION);
+	buf_add(bytes, &(uint8_t){(uint8_t)kind}, 1);
+}
+
+int message_encode_conflict_query(struct buf *bytes)
+{
+	encode_envelope(MESSAGE_CONFLICT_QUERY, bytes);
+	return buf_error(bytes);
+}
+
+int message_encode_conflict_list(enum conflict_list_extent extent, const struct buf *files,
+				 struct buf *bytes)
+{
+	encode_envelope(MESSAGE_CONFLICT_LIST, bytes);
+	buf_add(bytes, &(uint8_t){(uint8_t)extent}, 1);
+	buf_add(bytes, files->data, files->length);
+	return buf_error(files) ?: buf_error(bytes);
+}
+
+bool message_add_conflict(struct buf *files, const struct listed_conflict *file)
+{
+	const uint64_t size = htobe64(file->size);
+	const size_t name_size = strlen(file->name) + 1;
+
+	if (files->length + sizeof(size) + name_size > CONFLICT_LIST_BYTES_MAX)
+		return false;
+	buf_add(files, &size, sizeof(size));
+	buf_add(files, file->name, name_size);
+	return true;
+}
+
+bool message_next_conflict(const struct sync_message *m, size_t *offset,
+			   struct listed_conflict *ret_file)
+{
+	const size_t name_at = *offset + sizeof(ret_file->size);
+	uint64_t size;
+
+	if (name_at >= m->paths_length ||
+	    !memchr(m->paths + name_at, '\0', m->paths_length - name_at))
+		return false;
+	memcpy(&size, m->paths + *offset, sizeof(size));
+	*ret_file = (struct listed_conflict){.size = be64toh(size), .name = m->paths + name_at};
+	*offset = name_at + strlen(ret_file->name) + 1;
+	return true;
+}
+
+static int message_decode_envelope(const char *bytes, size_t length, struct sync_message *m)
+{
+	struct listed_conflict file;
+	size_t offset = 0;
+
+	if (length <= ENVELOPE_BODY_SIZE)
+		return -EBADMSG;
+	bytes += ENVELOPE_BODY_SIZE;
+	length -= ENVELOPE_BODY_SIZE;
+	m->kind = (uint8_t)bytes[0];
+	if (m->kind == MESSAGE_CONFLICT_QUERY)
+		return 0;
+	if (m->kind != MESSAGE_CONFLICT_LIST || length < 2 ||
+	    (uint8_t)bytes[1] > CONFLICT_LIST_UNREADABLE)
+		return -EBADMSG;
+	m->extent = (uint8_t)bytes[1];
+	m->paths = bytes + 2;
+	m->paths_length = length - 2;
+	while (message_next_conflict(m, &offset, &file))
+		if (file.size > INT64_MAX)
+			return -EBADMSG;
+	return offset == m->paths_length ? 0 : -EBADMSG;
 }
 
 static int message_decode_state(const char *bytes, size_t length, struct reported_state *state)
@@ -172,6 +265,8 @@ int message_decode(const void *bytes, size_t length, struct sync_message *ret_me
 	m.paths_length = length - sizeof(head);
 	m.path_count = be32toh(head.path_count);
 	m.sender_state.messages_ahead = be16toh(head.messages_ahead);
+	m.sender_state.lists_conflicts = head.flags & MESSAGE_FLAG_LISTS_CONFLICTS;
+	m.sender_state.has_conflicts = head.flags & MESSAGE_FLAG_HAS_CONFLICTS;
 	m.more_follows = head.flags & MESSAGE_FLAG_MORE_FOLLOWS;
 	m.needs_full_sync = head.flags & MESSAGE_FLAG_FULL_SYNC;
 	if (m.kind == MESSAGE_CHANGES)
@@ -180,6 +275,8 @@ int message_decode(const void *bytes, size_t length, struct sync_message *ret_me
 			    message_check_paths(m.paths, m.paths_length, m.path_count);
 	else if (m.kind == MESSAGE_STATE && !m.path_count && !m.needs_full_sync)
 		r = message_decode_state(m.paths, m.paths_length, &m.sender_state);
+	else if (m.kind == MESSAGE_LINEAGE && head.flags & MESSAGE_FLAG_ENVELOPE)
+		r = message_decode_envelope(m.paths, m.paths_length, &m);
 	else if (m.kind == MESSAGE_LINEAGE && !m.path_count && !m.needs_full_sync)
 		r = message_decode_lineage(m.paths, m.paths_length, &m);
 	if (!r)

@@ -9,6 +9,14 @@
  *	state	a node's state, sent when it changes and in response to NODE_FLAG_STATE_QUERY.
  *	history	a state, a NUL, and the text of the node's history (rsync/state/lineage.h). It is sent
  *		with peers_send_ignorable(), and followed by a state for earlier releases.
+ *	conflict query
+ *		asks every other node for its conflict list.
+ *	conflict list
+ *		an enum conflict_list_extent in one byte, then for each file its size in eight bytes, its
+ *		name and a NUL.
+ *
+ * Releases up to 0.4.0 log a warning for an unknown kind. The last two therefore travel at the end of an
+ * empty history message with NODE_FLAG_RESENT_FOR_OLD_PEERS, which those releases drop silently.
  */
 #pragma once
 
@@ -26,7 +34,9 @@ struct changes;
 enum message_kind {
 	MESSAGE_CHANGES = 1,
 	MESSAGE_STATE = 2,
-	MESSAGE_LINEAGE = 3
+	MESSAGE_LINEAGE = 3,
+	MESSAGE_CONFLICT_QUERY = 4,
+	MESSAGE_CONFLICT_LIST = 5
 };
 enum message_role {
 	MESSAGE_ROLE_TARGET,
@@ -72,7 +82,22 @@ struct reported_state {
 	uint16_t port;
 	uint16_t
 		messages_ahead; /* change messages beyond its position whose files it has received */
-	char error[128];	/* the last error, or "" */
+	bool lists_conflicts; /* answers a conflict query; releases up to 0.4.0 set neither flag */
+	bool has_conflicts;
+	char error[128]; /* the last error, or "" */
+};
+
+#define CONFLICT_LIST_BYTES_MAX (MESSAGE_SIZE_MAX - 1024) /* leaves room for the headers */
+
+enum conflict_list_extent {
+	CONFLICT_LIST_COMPLETE,
+	CONFLICT_LIST_TRUNCATED,
+	CONFLICT_LIST_UNREADABLE, /* all or part of the store could not be read */
+};
+
+struct listed_conflict {
+	uint64_t size;
+	const char *name; /* SET/PATH, unsanitized */
 };
 
 struct sync_message {
@@ -86,6 +111,7 @@ struct sync_message {
 
 	struct reported_state sender_state; /* in a state or history message */
 	struct lineage lineage;		    /* in a history message */
+	enum conflict_list_extent extent;   /* in a conflict list, whose files are in `paths` */
 };
 
 /*
@@ -98,6 +124,17 @@ int message_encode_state(uint64_t generation, uint64_t sequence, const struct re
 			 struct buf *bytes);
 int message_encode_lineage(const struct lineage *lineage, const struct reported_state *state,
 			   struct buf *bytes);
+
+int message_encode_conflict_query(struct buf *bytes);
+int message_encode_conflict_list(enum conflict_list_extent extent, const struct buf *files,
+				 struct buf *bytes);
+
+/* Appends a file to the `files` of a conflict list. Returns false if it does not fit. */
+bool message_add_conflict(struct buf *files, const struct listed_conflict *file);
+
+/* Reads the file at *offset of a conflict list, and advances the offset. Returns false if no whole file is left. */
+bool message_next_conflict(const struct sync_message *message, size_t *offset,
+			   struct listed_conflict *ret_file);
 
 /* Parses a message, which borrows from the bytes. Returns 0 or -EBADMSG. */
 int message_decode(const void *bytes, size_t length, struct sync_message *ret_message);
