@@ -2,127 +2,16 @@
 
 #include "cli/timeline/events.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/line.h"
 #include "base/text.h"
 #include "command/memory.h"
 #include "ocf/readiness_report.h"
 
-/*
- * Tolerance for guessing a timestamp's year. A log from another time zone can contain times that
- * seem later than the file's modification time.
- */
-#define FUTURE_TIMESTAMP_TOLERANCE_S (2 * 24 * 3600)
-#define TIMESTAMP_UNIX_DIGITS 10
-
 #define FENCE_ERROR_AGE_MAX_MS 60000
-/* precedes the result of an agent that printed no error */
-
-/* Adds a fraction of a second of any length. Returns the text after it. */
-static const char *timestamp_parse_fraction(const char *text, struct timestamp *stamp)
-{
-	if ((*text != '.' && *text != ',') || !isdigit((unsigned char)text[1]))
-		return text;
-	text++;
-	for (int unit = 100; isdigit((unsigned char)*text); text++, unit /= 10)
-		stamp->local_time_ms += (*text - '0') * unit;
-	return text;
-}
-
-/* Reads "Z", "+01:00", "+0100" or " UTC", if present. Returns the text after it. */
-static const char *timestamp_parse_zone(const char *text, struct timestamp *stamp)
-{
-	struct tm tm = {.tm_gmtoff = 0};
-	const char *rest = starts_with(text, " UTC ") ? text + 4 : strptime(text, "%z", &tm);
-
-	if (!rest || starts_with(text, " Z")) /* the latter is a host name */
-		return text;
-	stamp->has_zone = true;
-	stamp->utc_offset_s = (int)tm.tm_gmtoff;
-	return rest;
-}
-
-/* "Dec 20 10:22:04" */
-static const char *timestamp_parse_syslog(const char *line, long long log_mtime, struct tm *tm)
-{
-	const time_t latest = (time_t)log_mtime + FUTURE_TIMESTAMP_TOLERANCE_S;
-	struct tm then, copy;
-	const char *rest;
-
-	if (!gmtime_r(&latest, &then))
-		return NULL;
-	*tm = (struct tm){.tm_year = then.tm_year};
-	rest = strptime(line, "%b %d %H:%M:%S", tm);
-	copy = *tm;
-	if (rest && timegm(&copy) > latest)
-		tm->tm_year--;
-	return rest;
-}
-
-/* "1798000000.123456", from journalctl -o short-unix */
-static const char *timestamp_parse_unix(const char *line, struct timestamp *stamp)
-{
-	const time_t seconds = (time_t)strtoll(line, NULL, 10);
-	struct tm tm;
-
-	if (!localtime_r(&seconds, &tm))
-		return NULL;
-	stamp->has_zone = true;
-	stamp->utc_offset_s = (int)tm.tm_gmtoff;
-	stamp->local_time_ms = ((long long)seconds + stamp->utc_offset_s) * 1000;
-	return timestamp_parse_fraction(line + TIMESTAMP_UNIX_DIGITS, stamp);
-}
-
-const char *timestamp_parse(const char *line, long long log_mtime, struct timestamp *ret_stamp)
-{
-	struct tm tm = {.tm_year = 0};
-	const char *rest, *weekday = NULL;
-
-	*ret_stamp = (struct timestamp){.local_time_ms = 0};
-	if (strspn(line, "0123456789") == TIMESTAMP_UNIX_DIGITS)
-		return timestamp_parse_unix(line, ret_stamp);
-	rest = timestamp_parse_syslog(line, log_mtime, &tm);
-	if (!rest)
-		rest = strptime(line, "%Y-%m-%dT%H:%M:%S", &tm);
-	if (!rest)
-		rest = strptime(line, "%Y-%m-%d %H:%M:%S", &tm);
-	if (!rest)
-		rest = weekday = strptime(line, "%a %Y-%m-%d %H:%M:%S", &tm);
-	if (!rest)
-		return NULL;
-	ret_stamp->local_time_ms = (long long)timegm(&tm) * 1000;
-	rest = timestamp_parse_zone(timestamp_parse_fraction(rest, ret_stamp), ret_stamp);
-	/* journalctl -o short-full abbreviates the zone. Abbreviations are ambiguous: assume the local one. */
-	if (weekday && !ret_stamp->has_zone && *rest == ' ')
-		rest += 1 + strcspn(rest + 1, " ");
-	return rest;
-}
-
-long long timestamp_epoch_ms(const struct timestamp *stamp)
-{
-	const time_t seconds = (time_t)(stamp->local_time_ms / 1000);
-	struct tm tm;
-
-	if (stamp->has_zone || !gmtime_r(&seconds, &tm))
-		return stamp->local_time_ms - stamp->utc_offset_s * 1000LL;
-	tm.tm_isdst = -1;
-	return (long long)mktime(&tm) * 1000 + stamp->local_time_ms % 1000;
-}
-
-const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX])
-{
-	const time_t seconds = (time_t)(stamp->local_time_ms / 1000);
-	struct tm tm;
-
-	if (!gmtime_r(&seconds, &tm) || !strftime(text, TIMESTAMP_TEXT_MAX, "%b %d %H:%M:%S", &tm))
-		text[0] = '\0';
-	return text;
-}
 
 /*
  * Extracts the errors of fence agents from Pacemaker's log.
@@ -557,6 +446,10 @@ void events_parse_line(struct events *events, const char *line, long long log_mt
 	if (!events->log_message_count++ ||
 	    event.timestamp.local_time_ms > events->last_message_time.local_time_ms)
 		events->last_message_time = event.timestamp;
+	/* Pacemaker also shuts down after a fatal error. That is not a planned shutdown. */
+	if (log_spans_add_message(&events->spans, &event.timestamp, line) > RUN_SHUT_DOWN &&
+	    strstr(line, "Shutting down Pacemaker"))
+		return;
 	if (events->count && parse_fence_agent_stdout(line, &events->items[events->count - 1]))
 		return;
 	if (parse_fence_agent_line(&events->fence_agent_errors, line, &event)) {
@@ -593,5 +486,6 @@ void events_sort(struct events *events)
 void events_release(struct events *events)
 {
 	free(events->items);
+	free(events->spans.items);
 	*events = EVENTS_INIT;
 }

@@ -2,7 +2,9 @@
 
 #include "cli/timeline/failovers.h"
 
+#include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/buf.h"
 #include "command/memory.h"
@@ -18,6 +20,10 @@
 #define RECOVERY_IDLE_TIMEOUT_MS 30000
 /* A resource failure this soon after the loss or the fencing precedes the recovery instead of ending it. */
 #define RELATED_FAILURE_WINDOW_MS 5000
+/* All daemons log a loss within this time. Some may log the return of a rebooted node in between. */
+#define SAME_LOSS_WINDOW_MS 1000
+/* The others may notice a loss just before the node's last message, or only after a quick reboot. */
+#define INTERRUPTION_MARGIN_MS 10000
 /* Retries with ever new messages may add this many steps, which leaves room for the recovery. */
 #define FENCING_RETRY_STEPS_MAX 16
 #define ERROR_TEXT_COMPARE_LENGTH 60 /* characters; later ones often contain an ID of the request */
@@ -119,6 +125,7 @@ static void failover_add_step(struct failover *failover, const struct event *eve
 		return;
 	failover->last_step_at_ms = event->time_ms;
 	failover->controller_idle = false;
+	failover->precedes_gap = false;
 	failover->unrelated_failure_at_ms = 0;
 }
 
@@ -168,6 +175,8 @@ static bool is_recovery_step(const struct failover *failover, const struct event
 {
 	const long long pause = event->time_ms - failover->last_step_at_ms;
 
+	if (failover->precedes_gap)
+		return false;
 	if (event->kind == EVENT_NO_QUORUM)
 		return !failover->node_rejoined && pause < LATE_FAILOVER_STEP_WINDOW_MS;
 	if (failover->awaits_fencing || pause >= FAILOVER_EVENT_GAP_MAX_MS ||
@@ -213,7 +222,8 @@ static bool is_same_node_failure(const struct failover *failover, const struct e
 {
 	const long long pause = event->time_ms - failover->last_step_at_ms;
 
-	if (!failover->node_rejoined)
+	if (!failover->node_rejoined ||
+	    event->time_ms - failover->first_event.time_ms <= SAME_LOSS_WINDOW_MS)
 		return true;
 	if (failover->awaits_fencing)
 		return pause < FAILOVER_EVENT_GAP_MAX_MS;
@@ -283,14 +293,73 @@ static struct failover *last_updated_failover(const struct failover_search *sear
 	return current;
 }
 
+/*
+ * A gap ends all recoveries: resources that start afterwards do so because Pacemaker has started. It also
+ * completes all requested shutdowns, or else the next loss of such a node would count as planned.
+ */
+static void track_gap(struct failover_search *search)
+{
+	for (size_t i = 0; i < search->failovers->count; i++)
+		search->failovers->items[i].precedes_gap = true;
+	for (size_t i = 0; i < search->member_count; i++)
+		if (search->members[i].membership == MEMBERSHIP_SHUTTING_DOWN) {
+			search->members[i].membership = MEMBERSHIP_SHUT_DOWN;
+			search->failovers->planned_shutdown_count++;
+		}
+}
+
+/* Returns whether another node has logged the loss or the fencing that interrupted a run. */
+static bool failover_shows_interruption(const struct failover *failover,
+					const struct interruption *interruption)
+{
+	const struct log_span *run = &interruption->run, *next = &interruption->next_run;
+	const long long from = MAX(timestamp_epoch_ms(&run->first),
+				   timestamp_epoch_ms(&run->last) - INTERRUPTION_MARGIN_MS);
+	const long long to = interruption->restarted ?
+				     MIN(timestamp_epoch_ms(&next->first) + INTERRUPTION_MARGIN_MS,
+					 timestamp_epoch_ms(&next->last)) :
+				     LLONG_MAX;
+	long long ended = failover->first_event.time_ms;
+
+	for (size_t i = 0; i < failover->step_count; i++)
+		if (failover->steps[i].kind == EVENT_FENCED)
+			ended = failover->steps[i].time_ms;
+	return is_same_host(failover->first_event.subject, run->node) &&
+	       failover->first_event.time_ms <= to && ended >= from;
+}
+
+static void drop_duplicate_interruptions(struct failovers *failovers)
+{
+	struct coverage *coverage = &failovers->coverage;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < coverage->interruption_count; i++) {
+		bool shown = false;
+
+		for (size_t n = 0; n < failovers->count && !shown; n++)
+			shown = failover_shows_interruption(&failovers->items[n],
+							    &coverage->interruptions[i]);
+		if (!shown)
+			coverage->interruptions[kept++] = coverage->interruptions[i];
+	}
+	coverage->interruption_count = kept;
+}
+
 void failovers_find(const struct events *events, struct failovers *ret_failovers)
 {
 	struct failover_search search = {.failovers = ret_failovers};
+	struct coverage *coverage = &ret_failovers->coverage;
+	size_t gap = 0;
 
+	coverage_find(&events->spans, coverage);
 	for (size_t i = 0; i < events->count; i++) {
 		const struct event *event = &events->items[i];
 		struct failover *current = last_updated_failover(&search);
 
+		for (; gap < coverage->gap_count &&
+		       timestamp_epoch_ms(&coverage->gaps[gap].to) <= event->time_ms;
+		     gap++)
+			track_gap(&search);
 		if (event->kind <= EVENT_NODE_JOINED && event->kind != EVENT_NO_QUORUM)
 			track_node_membership(&search, event->subject, event);
 		else if (current &&
@@ -302,12 +371,19 @@ void failovers_find(const struct events *events, struct failovers *ret_failovers
 		if (event->kind == EVENT_STARTED)
 			track_node_membership(&search, event->node_or_reason, event);
 	}
+	drop_duplicate_interruptions(ret_failovers);
+	for (size_t i = 0; i < search.member_count; i++)
+		if (!coverage_has_node(coverage, search.members[i].name))
+			ARRAY_PUSH(ret_failovers->nodes_without_log,
+				   ret_failovers->nodes_without_log_count, search.members[i].name);
 	free(search.members);
 }
 
 void failovers_release(struct failovers *failovers)
 {
 	free(failovers->items);
+	free(failovers->nodes_without_log);
+	coverage_release(&failovers->coverage);
 	*failovers = FAILOVERS_INIT;
 }
 

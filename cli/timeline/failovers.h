@@ -19,6 +19,7 @@ struct failover {
 	bool awaits_fencing;
 	bool controller_idle; /* the controller became idle after the latest step */
 	bool node_rejoined;
+	bool precedes_gap;    /* the logs have a gap after the latest step */
 	bool steps_truncated; /* there were more than FAILOVER_STEPS_MAX steps */
 };
 
@@ -26,6 +27,10 @@ struct failovers {
 	struct failover *items; /* owned; oldest first */
 	size_t count;
 	size_t planned_shutdown_count; /* these are not failovers */
+	struct coverage coverage;      /* without the interruptions that `items` already show */
+	/* the nodes that are mentioned, but whose logs are missing; the names belong to the events */
+	const char **nodes_without_log;
+	size_t nodes_without_log_count;
 };
 
 #define FAILOVERS_INIT ((struct failovers){.items = NULL})

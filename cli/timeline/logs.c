@@ -48,6 +48,21 @@ static int logs_check_format(const char *name, const char *start, struct fault *
 	return 0;
 }
 
+/*
+ * Reads the next line. Returns false at the end of the input. A NUL byte also ends a line: after a power
+ * loss, the unwritten end of a log reads as NUL bytes, and the first message of the next boot follows them.
+ */
+static bool logs_read_line(gzFile file, char line[LOGS_LINE_MAX])
+{
+	size_t length = 0;
+	int c = 0;
+
+	while (length < LOGS_LINE_MAX - 1 && (c = gzgetc(file)) > 0 && c != '\n')
+		line[length++] = (char)c;
+	line[length] = '\0';
+	return length || c >= 0;
+}
+
 static int logs_read_lines(gzFile file, const char *name, long long log_mtime,
 			   struct events *events, struct fault *fault)
 {
@@ -55,7 +70,8 @@ static int logs_read_lines(gzFile file, const char *name, long long log_mtime,
 	char line[LOGS_LINE_MAX];
 	int code = Z_OK;
 
-	for (bool first = true; gzgets(file, line, sizeof(line)); first = false) {
+	log_spans_start_file(&events->spans);
+	for (bool first = true; logs_read_line(file, line); first = false) {
 		if (first && logs_check_format(name, line, fault))
 			return -EILSEQ;
 		events_parse_line(events, skip_prefix(line, byte_order_mark) ?: line, log_mtime);
@@ -115,6 +131,7 @@ static int logs_query_journal(const char *lines, const struct deadline *deadline
 
 	if (r)
 		return r;
+	log_spans_start_file(&events->spans);
 	for (char *rest = text.length ? text.data : NULL; rest;)
 		events_parse_line(events, strsep(&rest, "\n"), now);
 	return 0;

@@ -80,18 +80,68 @@ static json_t *failover_to_json(const struct failover *failover)
 			 incomplete_recovery_remark(failover), "steps", steps);
 }
 
+static const struct run_end_format {
+	const char *json_cause, *text;
+} run_end_formats[] = {
+	[RUN_OPEN] = {"unknown", "stopped logging without an orderly shutdown"},
+	[RUN_FATAL_ERROR] = {"fatal-error", "stopped Pacemaker after a fatal error"},
+	[RUN_FENCED] = {"fenced", "learned that it had been fenced"},
+};
+
+void describe_interruption(const struct interruption *interruption, struct buf *text)
+{
+	char date[TIMESTAMP_TEXT_MAX];
+
+	buf_addf(text, "%s: %s %s", timestamp_format(&interruption->run.last, date),
+		 interruption->run.node, run_end_formats[interruption->run.end].text);
+}
+
+static json_t *timestamp_to_json(const struct timestamp *stamp)
+{
+	return json_integer(timestamp_epoch_ms(stamp));
+}
+
+static void json_put_coverage(json_t *timeline, const struct failovers *failovers)
+{
+	const struct coverage *coverage = &failovers->coverage;
+	json_t *interruptions = json_array(), *gaps = json_array(), *nodes = json_array();
+
+	for (size_t i = 0; i < coverage->interruption_count; i++) {
+		const struct interruption *item = &coverage->interruptions[i];
+
+		json_append(interruptions,
+			    json_pack("{s:o, s:o, s:o, s:s}", "node",
+				      json_sanitized_string(item->run.node), "time_ms",
+				      timestamp_to_json(&item->run.last), "restart_ms",
+				      item->restarted ? timestamp_to_json(&item->next_run.first) :
+							json_null(),
+				      "cause", run_end_formats[item->run.end].json_cause));
+	}
+	for (size_t i = 0; i < coverage->gap_count; i++)
+		json_append(gaps, json_pack("{s:o, s:o}", "from_ms",
+					    timestamp_to_json(&coverage->gaps[i].from), "to_ms",
+					    timestamp_to_json(&coverage->gaps[i].to)));
+	for (size_t i = 0; i < failovers->nodes_without_log_count; i++)
+		json_append(nodes, json_sanitized_string(failovers->nodes_without_log[i]));
+	json_put(timeline, "interruptions", interruptions);
+	json_put(timeline, "gaps", gaps);
+	json_put(timeline, "nodes_without_log", nodes);
+}
+
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
 			 size_t first)
 {
-	json_t *list = json_array();
+	json_t *list = json_array(), *timeline;
 
 	for (size_t i = first; i < failovers->count; i++)
 		json_append(list, failover_to_json(&failovers->items[i]));
-	return json_pack("{s:I, s:I, s:I, s:I, s:o}", "from_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->first_message_time), "to_ms",
-			 (json_int_t)timestamp_epoch_ms(&events->last_message_time),
-			 "planned_shutdowns", (json_int_t)failovers->planned_shutdown_count,
-			 "earlier_failovers", (json_int_t)first, "failovers", list);
+	timeline = json_pack("{s:I, s:I, s:I, s:I, s:o}", "from_ms",
+			     (json_int_t)timestamp_epoch_ms(&events->first_message_time), "to_ms",
+			     (json_int_t)timestamp_epoch_ms(&events->last_message_time),
+			     "planned_shutdowns", (json_int_t)failovers->planned_shutdown_count,
+			     "earlier_failovers", (json_int_t)first, "failovers", list);
+	json_put_coverage(exit_if_alloc_failed(timeline), failovers);
+	return timeline;
 }
 
 static void svg_set_int(xmlNode *node, const char *name, long long value)

@@ -13,6 +13,9 @@
 /* Appends a description such as "web-ip started on n2". */
 void describe_failover_step(const struct event *step, struct buf *text);
 
+/* Appends a heading such as "Dec 20 10:22:04: n1 learned that it had been fenced". */
+void describe_interruption(const struct interruption *interruption, struct buf *text);
+
 /* Returns a new object with the failovers from index `first` on. */
 json_t *timeline_to_json(const struct events *events, const struct failovers *failovers,
 			 size_t first);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/buf.h"
 #include "base/fault.h"
@@ -13,7 +14,22 @@
 #include "cli/timeline/render.h"
 #include "text/json.h"
 
-#define SHOWN_FAILOVERS_MAX 5
+#define SHOWN_ITEMS_MAX 5 /* of each kind: failovers, interruptions and gaps */
+
+/* Returns whether the controller's socket is known to be absent. Unlike its process, any user can see it. */
+static bool local_pacemaker_is_stopped(void)
+{
+	FILE *sockets = fopen("/proc/net/unix", "re");
+	bool found = false;
+	char line[512];
+
+	if (!sockets)
+		return false;
+	while (!found && fgets(line, sizeof(line), sockets))
+		found = strstr(line, "@crmd") || strstr(line, "/crmd\n");
+	(void)fclose(sockets);
+	return !found;
+}
 
 static int read_logs(const struct command_line *line, struct events *events, struct fault *fault)
 {
@@ -32,10 +48,11 @@ static int read_logs(const struct command_line *line, struct events *events, str
 				*log);
 	}
 	if (!journal && !line->operand_count)
-		r = logs_read_rotated(PACEMAKER_LOG_PATH, SHOWN_FAILOVERS_MAX, events, fault);
+		r = logs_read_rotated(PACEMAKER_LOG_PATH, SHOWN_ITEMS_MAX, events, fault);
 	if (!r && (journal || (!line->operand_count && !events->log_message_count &&
 			       program_is_installed("journalctl"))))
 		r = logs_read_journal(events, fault);
+	events->spans.stopped = !line->operand_count && local_pacemaker_is_stopped();
 	if (!r && !events->log_message_count)
 		r = fault_set(
 			fault, FAULT_ARGS, -ENOMSG,
@@ -64,11 +81,82 @@ static void timeline_print_failover(const struct failover *failover, struct buf 
 	buf_adds(text, "\n");
 }
 
+static void timeline_print_interruption(const struct interruption *interruption, struct buf *text)
+{
+	char date[TIMESTAMP_TEXT_MAX];
+
+	describe_interruption(interruption, text);
+	if (!interruption->run.end)
+		buf_addf(
+			text,
+			"\n%16sIt may have lost power, crashed or been fenced at any time after that.",
+			"");
+	if (interruption->restarted)
+		buf_addf(text, "\n%16sPacemaker started again at %s.\n\n", "",
+			 timestamp_format(&interruption->next_run.first, date));
+	else
+		buf_addf(text, "\n%16sThese logs show no later start of Pacemaker.\n\n", "");
+}
+
+/* Returns the number of the oldest items that are only counted. */
+static size_t omitted_count(size_t count)
+{
+	return count > SHOWN_ITEMS_MAX ? count - SHOWN_ITEMS_MAX : 0;
+}
+
+/* Prints the latest failovers and interruptions in the order of their times. */
+static void timeline_print_entries(const struct failovers *failovers, struct buf *text)
+{
+	const struct coverage *coverage = &failovers->coverage;
+	size_t i = omitted_count(failovers->count), n = omitted_count(coverage->interruption_count);
+
+	if (!failovers->count && !coverage->interruption_count)
+		buf_adds(text, "These logs show no loss of a node.\n");
+	while (i < failovers->count || n < coverage->interruption_count)
+		if (n == coverage->interruption_count ||
+		    (i < failovers->count &&
+		     failovers->items[i].first_event.time_ms <=
+			     timestamp_epoch_ms(&coverage->interruptions[n].run.last)))
+			timeline_print_failover(&failovers->items[i++], text);
+		else
+			timeline_print_interruption(&coverage->interruptions[n++], text);
+}
+
+static void timeline_print_count(const char *label, size_t count, struct buf *text)
+{
+	if (count)
+		buf_addf(text, " %s: %zu.", label, count);
+}
+
+/* Prints what the logs cannot show, and where to find it. */
+static void timeline_print_limits(const struct failovers *failovers, struct buf *text)
+{
+	const struct coverage *coverage = &failovers->coverage;
+	char from[TIMESTAMP_TEXT_MAX], to[TIMESTAMP_TEXT_MAX];
+
+	if (coverage->run_count && coverage->runs[0].begins_with_start)
+		buf_addf(
+			text,
+			"They begin with a start of Pacemaker on %s, and do not show why it was down before.\n",
+			coverage->runs[0].node);
+	for (size_t i = omitted_count(coverage->gap_count); i < coverage->gap_count; i++)
+		buf_addf(text, "They do not cover %s to %s.\n",
+			 timestamp_format(&coverage->gaps[i].from, from),
+			 timestamp_format(&coverage->gaps[i].to, to));
+	if (!failovers->nodes_without_log_count && coverage_has_several_nodes(coverage))
+		return;
+	buf_adds(
+		text,
+		"A node cannot log its own loss, or what happens while it is down. Also run quorate timeline on ");
+	for (size_t i = 0; i < failovers->nodes_without_log_count; i++)
+		buf_addf(text, "%s%s", i ? ", " : "", failovers->nodes_without_log[i]);
+	buf_adds(text, failovers->nodes_without_log_count ? ".\n" : "the other nodes.\n");
+}
+
 static void timeline_print(const struct events *events, const struct failovers *failovers,
 			   bool json, struct buf *text)
 {
-	const size_t first =
-		failovers->count > SHOWN_FAILOVERS_MAX ? failovers->count - SHOWN_FAILOVERS_MAX : 0;
+	const size_t first = omitted_count(failovers->count);
 	char from[TIMESTAMP_TEXT_MAX], to[TIMESTAMP_TEXT_MAX];
 
 	if (json) {
@@ -76,24 +164,23 @@ static void timeline_print(const struct events *events, const struct failovers *
 				   text);
 		return;
 	}
-	for (size_t i = first; i < failovers->count; i++)
-		timeline_print_failover(&failovers->items[i], text);
-	if (!failovers->count)
-		buf_adds(text, "No node was lost.\n");
+	timeline_print_entries(failovers, text);
 	buf_addf(text, "The logs cover %s to %s.",
 		 timestamp_format(&events->first_message_time, from),
 		 timestamp_format(&events->last_message_time, to));
-	if (first)
-		buf_addf(text, " Earlier failovers: %zu.", first);
-	if (failovers->planned_shutdown_count)
-		buf_addf(text, " Planned shutdowns: %zu.", failovers->planned_shutdown_count);
+	timeline_print_count("Earlier failovers", first, text);
+	timeline_print_count("Earlier interruptions",
+			     omitted_count(failovers->coverage.interruption_count), text);
+	timeline_print_count("Earlier gaps", omitted_count(failovers->coverage.gap_count), text);
+	timeline_print_count("Planned shutdowns", failovers->planned_shutdown_count, text);
 	buf_adds(text, "\n");
+	timeline_print_limits(failovers, text);
 }
 
 static int write_svg(const struct failovers *failovers, const char *path, struct fault *fault)
 {
 	AUTO_BUF struct buf svg = BUF_INIT;
-	int r = chart_draw(failovers, SHOWN_FAILOVERS_MAX, &svg);
+	int r = chart_draw(failovers, SHOWN_ITEMS_MAX, &svg);
 	FILE *file = r ? NULL : fopen(path, "we");
 
 	if (!r && (!file || fwrite(svg.data, 1, svg.length, file) != svg.length))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * Fuzzes the logs that quorate timeline reads. No step may precede the loss of its node, and the
- * chart must be well-formed XML whatever names the log contains.
+ * Fuzzes the logs that quorate timeline reads. No step may precede the loss of its node, no gap may
+ * be empty, and the chart must be well-formed XML whatever names the log contains.
  */
 
 #include <stdint.h>
@@ -38,6 +38,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		for (size_t n = 0; n < failovers.items[i].step_count; n++)
 			demand(failovers.items[i].steps[n].time_ms >=
 			       failovers.items[i].first_event.time_ms);
+	for (size_t i = 0; i < failovers.coverage.gap_count; i++)
+		demand(timestamp_epoch_ms(&failovers.coverage.gaps[i].from) <
+		       timestamp_epoch_ms(&failovers.coverage.gaps[i].to));
 	demand(!chart_draw(&failovers, 5, &svg));
 	demand(!xml_parse("the picture", svg.data, svg.length, NULL, &document));
 	return 0;
