@@ -53,8 +53,13 @@ static int read_remote_facts(const char *node, struct check_input *input, struct
 		return fault_set(fault, FAULT_ARGS, -ENOENT, "%s is not a node of this cluster",
 				 node);
 	r = program_read_output(argv, &input->tool_deadline, fault, &text);
-	if (!r)
-		r = record_parse_kv(facts, text.data, text.length);
+	if (r) {
+		fault_prepend(fault,
+			      "cannot check %s over ssh (run quorate check on that node instead): ",
+			      node);
+		return r;
+	}
+	r = record_parse_kv(facts, text.data, text.length);
 	if (r)
 		return r;
 	if (record_get_number(facts, "clock", 0, LLONG_MAX, &clock))
@@ -100,6 +105,23 @@ static int load_check_input(const struct command_line *line, struct check_input 
 	return 0;
 }
 
+/* The rules for a host examine only one node. */
+static void print_unexamined_hosts(const struct check_input *input, struct buf *text)
+{
+	const char *examined = record_get(&input->host_facts, "name");
+	size_t count = 0;
+
+	if (!examined)
+		return;
+	XML_EACH(node, cib_section(&input->cib, "nodes"), "node")
+		if (!xml_attr_equals(node, "uname", examined) &&
+		    !xml_attr_equals(node, "type", "remote"))
+			buf_addf(text, "%s%s", count++ ? ", " : "Hosts not examined: ",
+				 xml_attr_or_empty(node, "uname"));
+	if (count)
+		buf_adds(text, ". Run quorate check there too.\n");
+}
+
 /* Returns 0 or -ENOMEM. */
 static int run_rules_and_report(const struct check_input *input, bool json,
 				struct findings *findings, struct buf *text)
@@ -113,6 +135,7 @@ static int run_rules_and_report(const struct check_input *input, bool json,
 	if (json)
 		return findings_report_json(findings, &advice, &input->corosync_settings, text);
 	findings_report_text(findings, &input->corosync_settings, text);
+	print_unexamined_hosts(input, text);
 	findings_print_notes("Advice", &advice, text);
 	return 0;
 }

@@ -431,9 +431,9 @@ static void rule_daemon_binary_replaced(const struct check_input *input, struct 
 	if (report_old_binary_daemons(input, "corosync", "pacemaker", findings))
 		findings_add_fix(findings,
 				 findings->use_crmsh ?
-					 "crm cluster stop %s && crm cluster start %s" :
-					 "pcs cluster stop %s && pcs cluster start %s",
-				 node, node);
+					 "crm cluster stop && crm cluster start   # on %s" :
+					 "pcs cluster stop && pcs cluster start   # on %s",
+				 node);
 	if (find_by_agent(input, "ocf:quorate:mysql") &&
 	    report_old_binary_daemons(input, "mariadbd", "mysqld", findings))
 		suggest_standby_and_return(input, findings);

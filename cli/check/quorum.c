@@ -21,23 +21,17 @@ static bool quorum_option_enabled(const struct check_input *input, const char *o
 	return corosync_get_number(&input->corosync_settings, name, 0) != 0;
 }
 
-/* pcs has no command for the options that it manages automatically, so its variant edits corosync.conf. */
+/* Edits each node's own file, because pcs needs pcsd to distribute one, and crm needs ssh. */
 static void suggest_quorum_option(struct findings *findings, const char *option, int value)
 {
 	const enum fix_kind kind = value && !strcmp(option, "two_node") ? FIX_WEAKEN_QUORUM :
 									  FIX_OTHER;
 
-	if (findings->use_crmsh)
-		findings_add_fix_of_kind(
-			findings, kind,
-			"crm corosync set quorum.%s %d && crm corosync push && crm corosync reload",
-			option, value);
-	else
-		findings_add_fix_of_kind(
-			findings, kind,
-			"sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " COROSYNC_CONF_PATH
-			" && pcs cluster sync corosync && pcs cluster reload corosync",
-			option, option, value);
+	findings_add_fix_of_kind(
+		findings, kind,
+		"sed -i -e '/^[[:space:]]*%s:/d' -e '/^quorum/a %s: %d' " COROSYNC_CONF_PATH
+		" && corosync-cfgtool -R   # on every node",
+		option, option, value);
 }
 
 static void rule_two_node_mismatch(const struct check_input *input, struct findings *findings)

@@ -33,8 +33,8 @@ void rule_quorum_device_missing(const struct check_input *input, struct findings
 	findings_add_fix(
 		findings,
 		findings->use_crmsh ?
-			"crm cluster init qdevice --qnetd-hostname=THIRD-MACHINE" :
-			"pcs quorum device add model net host=THIRD-MACHINE algorithm=ffsplit");
+			"crm cluster init qdevice --qnetd-hostname=THIRD-MACHINE   # needs ssh as root to both other machines; with the playbook, set quorate_quorum_device instead" :
+			"pcs quorum device add model net host=THIRD-MACHINE algorithm=ffsplit   # needs pcsd on all three machines; with the playbook, set quorate_quorum_device instead");
 }
 
 /* Returns the n-th node that does not run Pacemaker Remote, or NULL. */
