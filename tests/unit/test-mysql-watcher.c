@@ -154,6 +154,9 @@ static void test_status_shows_node_awaiting_full_copy_as_detached(void **state)
 								 .awaits_full_copy = copying};
 		cluster_status_print(&status, &text);
 		assert_non_null(strstr(text.data, copying ? " detached " : " frozen "));
+		/* Another partition may have a primary. */
+		assert_non_null(strstr(text.data, "db: this node sees no primary, epoch 0\n"));
+		assert_non_null(strstr(text.data, "unreachable nodes are not listed"));
 		cluster_status_print_json(&status, &text);
 		assert_non_null(strstr(text.data, copying ? "\"detached\"" : "\"frozen\""));
 	}

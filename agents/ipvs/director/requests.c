@@ -512,7 +512,10 @@ static void answer_status(struct director *d, struct control_request *request, b
 	AUTO_BUF struct buf text = BUF_INIT;
 	AUTO_IPVS_TABLE struct ipvs_table kernel = IPVS_TABLE_INIT;
 
-	table_read_for_status(&d->table, &kernel);
+	if (!table_read_for_status(&d->table, &kernel) && !json)
+		buf_adds(
+			&text,
+			"cannot read the IPVS table, so it may contain servers that are shown as absent; see ipvsadm -Ln\n");
 	(void)generation_read_all_results(g);
 	/* The reason why a server is down may have changed since the last update. */
 	for (size_t i = 0; i < g->probe_plan.server_count; i++)

@@ -153,12 +153,13 @@ int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_h
 	return r;
 }
 
-void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have)
+bool table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have)
 {
 	*ret_have = IPVS_TABLE_INIT;
 	table->netlink_deadline = deadline_in(TABLE_STATUS_READ_TIMEOUT_MS);
 	if (table->ipvs_socket.netlink.fd >= 0 && ipvs_dump(&table->ipvs_socket, NULL, ret_have))
 		ipvs_close(&table->ipvs_socket);
+	return table->ipvs_socket.netlink.fd >= 0;
 }
 
 static int table_apply_differences(struct table_manager *table, const struct ipvs_table *have,

@@ -54,10 +54,10 @@ int table_read_from_kernel(struct table_manager *table, struct ipvs_table *ret_h
 			   struct fault *fault);
 
 /*
- * Like table_read_from_kernel(), for status output: waits at most a second, and returns an empty table if no
- * netlink connection is open.
+ * Like table_read_from_kernel(), for status output: waits at most a second, and opens no netlink connection.
+ * Returns whether the table could be read.
  */
-void table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have);
+bool table_read_for_status(struct table_manager *table, struct ipvs_table *ret_have);
 
 /*
  * Takes ownership of the table `want` and applies it to the kernel. Sets *ret_changes to the number

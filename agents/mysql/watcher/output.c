@@ -190,7 +190,7 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 	char when[40];
 
 	buf_addf(text, "%s: %s%s, epoch %lld%s%s\n", s->resource,
-		 primary ? "the primary is " : "there is no primary",
+		 primary ? "the primary is " : "this node sees no primary",
 		 primary ? primary->report.vote.node : "", peer_reports_max_epoch(s->reports),
 		 s->uses_elections && !s->quorate ? ", no quorum here" : "",
 		 s->write_fenced ? ", writes were stopped on this node after quorum loss" : "");
@@ -200,6 +200,10 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 		 "IN SYNC", "LAG", "SEMI-SYNC", "ERRANT", "POSITION");
 	for (size_t i = 0; i < s->reports->count; i++)
 		output_print_node(s, &s->reports->entries[i], text);
+	if (!primary)
+		buf_adds(
+			text,
+			"stopped and unreachable nodes are not listed; see quorate status on each node\n");
 	if (parse_last_failover(primary, &failover)) {
 		for (char *c = failover.phase_timings; *c; c++)
 			if (*c == ',' || *c == '=')
@@ -208,6 +212,9 @@ void cluster_status_print(const struct cluster_status *s, struct buf *text)
 			 primary->report.vote.node, failover.epoch,
 			 output_format_time((time_t)failover.promoted_at_unix, when),
 			 failover.phase_timings);
+		buf_adds(
+			text,
+			"  (look: query the server; ledger: read the replication state; freeze: stop the receiver)\n");
 	}
 	if (s->server_exited_at_unix > 0)
 		buf_addf(text, "the local server last exited at %s\n",
