@@ -218,7 +218,7 @@ it, a fault is only a warning of the monitor, and no neighbor is probed.</longde
     <parameter name="clear_failures" unique="0" required="0" reloadable="1">
       <longdesc lang="en">Have quorate-readyd clear a failure when its cause has ended, or when the
 resource runs nowhere. Otherwise a failure remains until a cleanup or the
-failure-timeout, including the one by which a node gives way.</longdesc>
+failure-timeout, including one that moved the resource to a better node.</longdesc>
       <shortdesc lang="en">clear failures automatically</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>

@@ -85,7 +85,7 @@ static int yield_subnet(struct call *call, struct net_snapshot *snapshot,
 
 	log_line(
 		&call->log, LOG_NOTICE,
-		"%s has become the source address of this node's connections; moving it behind the node's own address",
+		"%s has become the source address of this node's connections; placing it after the node's own address",
 		inet_text(&primary->inet, text));
 	for (const struct addr *addr = primary + 1; !r && addr < end; addr++)
 		if (addr_shares_subnet(addr, primary) && is_ours(snapshot, addr))

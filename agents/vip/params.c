@@ -252,7 +252,7 @@ const struct param vip_params[] = {
 		.brief = "clear failures automatically",
 		.help = "Have quorate-readyd clear a failure when its cause has ended, or when the "
 			"resource runs nowhere. Otherwise a failure remains until a cleanup or the "
-			"failure-timeout, including the one by which a node gives way.",
+			"failure-timeout, including one that moved the resource to a better node.",
 	},
 	{
 		CONFIG_PARAM(PARAM_STRING, proto),

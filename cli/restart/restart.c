@@ -362,7 +362,7 @@ static int prepare_stop(struct restart *s, const char *node)
 	}
 	if (server_has_writers(&s->servers, node))
 		return fault_set(&s->fault, FAULT_GENERIC, -ECANCELED,
-				 "the writers have returned to %s after the switchover", node);
+				 "%s serves the clients' writes again after the switchover", node);
 	return server_check_stop(&s->servers, node, &s->fault);
 }
 

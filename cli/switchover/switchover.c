@@ -104,7 +104,7 @@ static void report_plan(struct switchover *s)
 
 	if (!s->json_report)
 		(void)printf("Switchover of %s%s from %s to %s:\n",
-			     move_is_of_writers(move) ? "the writers of " : "", move->rsc_id,
+			     move_is_of_writers(move) ? "the shared address of " : "", move->rsc_id,
 			     move->from, move->to);
 	for (size_t i = 0; i < start->resource_count; i++) {
 		const char *id = start->resources[i].id;
@@ -199,7 +199,7 @@ static int poll_cluster(struct switchover *s, const char *timeout_reason)
 
 	if (number > 0)
 		return fault_set(&s->fault, FAULT_GENERIC, -EINTR,
-				 "interrupted (%s) after the move had begun; see quorate status",
+				 "interrupted (%s) after the move had started; see quorate status",
 				 strsignal(number));
 	if (deadline_passed(&s->deadline) && s->withheld.length)
 		return fault_set(
@@ -674,7 +674,7 @@ static json_t *switchover_to_json(const struct switchover *s, const char *error)
 static const char *serving_state_text(const struct move *move)
 {
 	if (move_is_of_writers(move))
-		return "serving the writers";
+		return "serving the shared address";
 	return move->promotable ? "promoted" : "running";
 }
 

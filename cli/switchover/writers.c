@@ -132,7 +132,7 @@ static int check_both_primaries(const struct handover *handover, const json_t *s
 		if (!mysql_node_guards_address(report))
 			return reject(
 				fault,
-				"the watcher of %s on %s is of an earlier release, which cannot hand the writers over; upgrade Quorate on that node, or use a standby",
+				"the watcher of %s on %s is of an earlier release, which cannot hand over the shared address; upgrade Quorate on that node, or use a standby",
 				database, nodes[i]);
 	}
 	return 0;
