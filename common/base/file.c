@@ -35,11 +35,17 @@ int file_read(const char *path, size_t limit, struct buf *buf)
 
 const char *file_error_text(int error, size_t limit, char text[FILE_ERROR_TEXT_MAX])
 {
+	static const char units[][6] = {"bytes", "KiB", "MiB"};
+	size_t unit = 0;
+
 	if (error == -EILSEQ)
 		return "not a text file: save it as UTF-8";
 	if (error != -EFBIG)
 		return strerror(-error);
-	(void)snprintf(text, FILE_ERROR_TEXT_MAX, "the file is larger than %zu MiB", limit >> 20);
+	for (; limit && !(limit % 1024) && unit + 1 < ARRAY_SIZE(units); limit /= 1024)
+		unit++;
+	(void)snprintf(text, FILE_ERROR_TEXT_MAX, "the file is larger than %zu %s", limit,
+		       units[unit]);
 	return text;
 }
 

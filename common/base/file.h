@@ -22,7 +22,7 @@ int file_write_fd(int fd, const char *bytes, size_t length); /* writes all the b
 int file_read_text(const char *path, size_t limit, struct buf *buf);
 int file_decode_text(const struct buf *raw, struct buf *buf);
 
-#define FILE_ERROR_TEXT_MAX 48
+#define FILE_ERROR_TEXT_MAX 56
 
 /*
  * Returns the description of a read error, to follow the path in a message. `limit` is the size

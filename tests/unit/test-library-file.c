@@ -19,6 +19,7 @@
 static void test_file_read_appends_within_size_limit(void **state)
 {
 	AUTO_BUF struct buf buf = BUF_INIT;
+	char error[FILE_ERROR_TEXT_MAX];
 
 	scratch_write(*state, "file", "some text");
 	buf_adds(&buf, "before, ");
@@ -26,6 +27,12 @@ static void test_file_read_appends_within_size_limit(void **state)
 	assert_string_equal(buf.data, "before, some text");
 	buf_clear(&buf);
 	assert_int_equal(file_read(scratch_path(*state, "file"), 8, &buf), -EFBIG);
+	assert_string_equal(file_error_text(-EFBIG, 1000, error),
+			    "the file is larger than 1000 bytes");
+	assert_string_equal(file_error_text(-EFBIG, 65536, error),
+			    "the file is larger than 64 KiB");
+	assert_string_equal(file_error_text(-EFBIG, 1 << 20, error),
+			    "the file is larger than 1 MiB");
 	assert_int_equal(file_read(scratch_path(*state, "none"), 9, &buf), -ENOENT);
 	assert_int_equal(file_read(scratch_path(*state, ""), 9, &buf), -EISDIR);
 	assert_int_equal(file_read("/proc/self/status", 65536, &buf), 0);
