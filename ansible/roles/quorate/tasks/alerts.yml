@@ -8,13 +8,29 @@
     fail_msg: quorate_alerts must be a dictionary with the key to or command, and optionally from and msmtprc.
     quiet: true
 
-- name: Configure msmtp
-  ansible.builtin.copy:
-    dest: /etc/msmtprc
-    content: "{{ quorate_alerts.msmtprc }}"
-    mode: "0600"
-  diff: false
+- name: Set up msmtp
   when: quorate_alerts.msmtprc | default('') is truthy
+  block:
+    - name: Look up the web server's group
+      ansible.builtin.command: getent group www-data apache
+      register: quorate_web_groups
+      failed_when: quorate_web_groups.rc not in [0, 2]
+      changed_when: false
+      check_mode: false
+
+    # msmtp runs as its caller, and needs a sender, which PHP's mail() does not pass.
+    - name: Configure msmtp
+      vars:
+        sender: "{{ quorate_alerts['from'] | default('', true) }}"
+        names_sender: >-
+          {{ quorate_alerts.msmtprc.splitlines() | map('trim') | select('match', '(auto_)?from[^_a-z]') | list is truthy }}
+      ansible.builtin.copy:
+        dest: /etc/msmtprc
+        content: "{{ quorate_alerts.msmtprc }}{{ '\nfrom ' ~ sender ~ '\n' if sender and not names_sender | bool else '' }}"
+        owner: root
+        group: "{{ quorate_web_groups.stdout.split(':')[0] or 'root' }}"
+        mode: "{{ '0640' if 'password' in quorate_alerts.msmtprc | lower else '0644' }}"
+      diff: false
 
 - name: Create the directory for the alerts' configuration
   ansible.builtin.file:
