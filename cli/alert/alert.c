@@ -8,6 +8,7 @@
  */
 
 #include <errno.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include "base/fault.h"
 #include "base/file.h"
 #include "base/num.h"
+#include "base/untrusted_dir.h"
 #include "cib/cib_load.h"
 #include "cib/program.h"
 #include "cli/alert/message.h"
@@ -24,6 +26,7 @@
 #include "cli/status/screen.h"
 #include "cli/status/status.h"
 #include "cli/subcommands.h"
+#include "cli/timeline/logs.h"
 #include "cluster/node_attribute.h"
 #include "cluster/pacemaker.h"
 #include "command/memory.h"
@@ -52,6 +55,7 @@ struct alert_run {
 	struct incidents table, other_table;
 	struct buf table_path, published, saved; /* the last two are this node's earlier texts */
 	size_t rank, node_count;
+	struct outage_evidence outage;
 	bool can_exchange, has_failed;
 };
 
@@ -73,6 +77,18 @@ static int observe_status(const struct status_input *input, void *data)
 	observation_add_status(&run->observation, input, summary, run->node);
 	screen_print(summary, false, &run->status_text);
 	return 0;
+}
+
+static int observe_cluster(const struct status_input *input, void *data)
+{
+	struct alert_run *run = data;
+
+	XML_EACH(node, state_section(input->state, "nodes"), "node")
+		if (xml_attr_equals(node, "type", "member")) {
+			run->outage.configured_nodes++;
+			run->outage.online_nodes += xml_attr_is_true(node, "online");
+		}
+	return observe_status(input, run);
 }
 
 static bool cluster_units_have_failed(void)
@@ -97,7 +113,7 @@ static void observe(struct alert_run *run)
 	int r;
 
 	local_node_name(&deadline, run->node);
-	r = status_query(observe_status, run, &fault);
+	r = status_query(observe_cluster, run, &fault);
 	if (!r)
 		return;
 	buf_addf(&run->status_text, "%s\n", fault.reason);
@@ -131,6 +147,7 @@ static void merge_published_table(struct alert_run *run, const char *node, const
 	if (!table_parse(text, base64_decode(value, text, size), &run->other_table))
 		return;
 	incidents_merge(&run->table, &run->other_table);
+	outage_add_node(&run->outage, &run->other_table.restart);
 	if (incidents_is_current(&run->table, &run->other_table)) {
 		run->node_count++;
 		run->rank += strcmp(node, run->node) < 0;
@@ -164,20 +181,47 @@ static void load_table(struct alert_run *run, long long interval)
 	AUTO_BUF struct buf text = BUF_INIT;
 	const bool has_run_since_boot = !file_read(run->table_path.data, TABLE_TEXT_MAX, &text) &&
 					table_parse(text.data, text.length, &run->table);
+	struct stat saved;
 
 	incidents_begin(&run->table, time(NULL), interval);
-	if (file_read(SAVED_TABLE_PATH, TABLE_TEXT_MAX, &run->saved) || has_run_since_boot ||
-	    !table_parse(run->saved.data, run->saved.length, &run->other_table))
+	if (file_read(SAVED_TABLE_PATH, TABLE_TEXT_MAX, &run->saved))
+		buf_clear(&run->saved);
+	if (has_run_since_boot || stat(SAVED_TABLE_PATH, &saved))
 		return;
-	for (size_t i = 0; i < run->other_table.count; i++)
-		run->other_table.problems[i].is_seen_here = false;
-	incidents_merge(&run->table, &run->other_table);
+	run->table.awaits_start = true;
+	run->table.running_at = saved.st_mtime;
+	if (table_parse(run->saved.data, run->saved.length, &run->other_table))
+		incidents_restore(&run->table, &run->other_table);
 }
 
-static void write_file(struct alert_run *run, const char *path, const struct buf *text)
+/* Publishes how Pacemaker's previous run on this node has ended, until the nodes' accounts can be compared. */
+static void observe_restart(struct alert_run *run)
 {
-	const int r = file_replace(path, buf_text_or_exit(text), text->length);
+	struct incidents *table = &run->table;
+	AUTO_BUF struct buf text = BUF_INIT;
+	char subject[32];
 
+	table->awaits_start |= run->observation.view == VIEW_STOPPED && table->running_at;
+	if (!run->can_exchange)
+		return;
+	if (table->awaits_start)
+		table->restart = restart_read(PACEMAKER_LOG_PATH, table->running_at);
+	table->awaits_start = false;
+	table->running_at = table->now;
+	outage_add_node(&run->outage, &table->restart);
+	if (run->observation.view == VIEW_UNRELIABLE || !outage_is_decidable(&run->outage))
+		return;
+	table->restart = (struct restart){.stopped_at = 0};
+	if (!outage_describe(&run->outage, &text))
+		return;
+	/* Each outage is a problem of its own, even if the previous one is still open. */
+	(void)snprintf(subject, sizeof(subject), "%lld", run->outage.last.stopped_at);
+	observation_add(&run->observation, ALERT_CLUSTER_OUTAGE, subject, "", "%s", text.data)
+		->happened_at = table->now;
+}
+
+static void check_write(struct alert_run *run, const char *path, int r)
+{
 	if (r)
 		run->has_failed =
 			command_fail(run->line, "cannot write %s: %s", path, strerror(-r));
@@ -198,7 +242,8 @@ static void store_table(struct alert_run *run)
 	AUTO_BUF struct buf local = BUF_INIT, shared = BUF_INIT, value = BUF_INIT;
 
 	table_format_local(&run->table, &local);
-	write_file(run, run->table_path.data, &local);
+	check_write(run, run->table_path.data,
+		    file_replace(run->table_path.data, buf_text_or_exit(&local), local.length));
 	table_format_shared(&run->table, &shared);
 	base64_encode(&value, shared.data, shared.length, BASE64_STANDARD);
 	if (run->can_exchange && update_text(&run->published, &value) &&
@@ -208,10 +253,22 @@ static void store_table(struct alert_run *run)
 			run->line,
 			"cannot set the node attribute %s; another node may repeat a message",
 			TABLE_ATTRIBUTE);
-	if (update_text(&run->saved, &shared)) {
-		(void)file_ensure_directory(ALERT_STATE_DIRECTORY);
-		write_file(run, SAVED_TABLE_PATH, &shared);
-	}
+}
+
+/* It waits for the disk, and therefore follows the message. */
+static void save_table(struct alert_run *run)
+{
+	AUTO_BUF struct buf shared = BUF_INIT;
+	AUTO_CLOSE int directory = -1;
+
+	table_format_shared(&run->table, &shared);
+	if (!update_text(&run->saved, &shared))
+		return;
+	(void)file_ensure_directory(ALERT_STATE_DIRECTORY);
+	check_write(run, SAVED_TABLE_PATH,
+		    untrusted_dir_open(ALERT_STATE_DIRECTORY, &directory) ?:
+			    untrusted_dir_replace_file(directory, basename(SAVED_TABLE_PATH),
+						       shared.data, shared.length));
 }
 
 /* It runs as a child, so that a slow simulation can be ended. */
@@ -261,7 +318,7 @@ static int run_once(struct alert_run *run, long long interval)
 	const struct deadline deadline = deadline_in(0);
 	AUTO_BUF struct buf lock_path = BUF_INIT;
 	AUTO_CLOSE int lock = -1;
-	enum message_kind kind;
+	enum message_kind kind = MESSAGE_NONE;
 	int r = file_ensure_directory(call_run_directory());
 
 	buf_addf(&lock_path, "%s/alert.lock", call_run_directory());
@@ -274,16 +331,17 @@ static int run_once(struct alert_run *run, long long interval)
 	observe(run);
 	load_table(run, interval);
 	read_other_nodes(run);
+	observe_restart(run);
 	incidents_observe(&run->table, &run->observation);
 	store_table(run);
 	/* Until its own failure is due, a node that cannot read the others' tables would repeat their messages. */
-	if (!run->can_exchange && run->table.blind_runs < RUNS_OUTAGE)
-		return run->has_failed;
-	kind = incidents_choose_message(&run->table, run->rank, run->node_count);
+	if (run->can_exchange || run->table.blind_runs >= RUNS_OUTAGE)
+		kind = incidents_choose_message(&run->table, run->rank, run->node_count);
 	if (kind != MESSAGE_NONE) {
 		incidents_record_delivery(&run->table, kind, send_message(run, kind));
 		store_table(run);
 	}
+	save_table(run);
 	return run->has_failed;
 }
 

@@ -2,12 +2,15 @@
 
 #include "cli/alert/incidents.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/attr.h"
 #include "base/line.h"
 
 #define DOUBLINGS_MAX 6
+#define STEP_MAX (1LL << 30) /* a higher one is corrupt, and might be unable to advance */
 
 /* Problems of different topics never share an incident, so that a lasting one delays no other's end. */
 enum topic {
@@ -24,6 +27,7 @@ static const struct kind_traits {
 	enum topic topic;
 	bool is_warning; /* an expected consequence of planned work, and of anything more serious */
 } kinds[ALERT_KIND_COUNT] = {
+	[ALERT_CLUSTER_OUTAGE] = {"cluster-outage", 1, .topic = TOPIC_CLUSTER},
 	[ALERT_NO_QUORUM] = {"no-quorum", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
 	[ALERT_UNREADABLE] = {"unreadable", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
 	[ALERT_DOWN] = {"down", RUNS_OUTAGE, .topic = TOPIC_CLUSTER},
@@ -70,6 +74,23 @@ static bool is_older(const struct incidents *table, long long time, long long ru
 	return table->now - time >= runs * table->interval;
 }
 
+static bool is_in_future(const struct incidents *table, long long time)
+{
+	return time > table->now + RUNS_CLOCK_TOLERANCE * table->interval;
+}
+
+/* A time from before the clock was set back counts as long ago, so that it delays and hides nothing. */
+static void correct_future_times(const struct incidents *table, struct alert *problem)
+{
+	long long *const times[] = {&problem->changed_at, &problem->due_at,
+				    &problem->last.happened_at};
+
+	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
+		if (is_in_future(table, *times[i]))
+			*times[i] = table->now - RUNS_EVENT_AGE_MAX * table->interval;
+	problem->seen_at = MIN(problem->seen_at, table->now);
+}
+
 static long long settle_runs(const struct alert *problem)
 {
 	return (long long)RUNS_SETTLE << MIN(problem->step / PHASE_COUNT, DOUBLINGS_MAX);
@@ -86,6 +107,7 @@ static void enter_phase(const struct incidents *table, struct alert *problem,
 	while (alert_phase(problem) != phase);
 	problem->changed_at = table->now;
 	problem->sightings = 0;
+	problem->is_headline = problem->has_joined = false;
 }
 
 static struct alert *find_problem(struct incidents *table, const struct sighting *key)
@@ -97,20 +119,42 @@ static struct alert *find_problem(struct incidents *table, const struct sighting
 	return NULL;
 }
 
-/* Returns NULL if the problem is new, and the table already contains `limit` of its kind. */
-static struct alert *find_or_add_problem(struct incidents *table, const struct sighting *key,
-					 int limit)
+/* Returns a free entry, or NULL. */
+static struct alert *append_entry(struct incidents *table)
 {
-	struct alert *found = find_problem(table, key);
+	return table->count < ALERTS_MAX ? &table->problems[table->count++] : NULL;
+}
+
+int alert_importance(const struct alert *problem)
+{
+	static const int by_phase[PHASE_COUNT] = {[PHASE_REPORTED] = 2, [PHASE_DUE] = 3};
+
+	return MAX(by_phase[alert_phase(problem)], (int)problem->is_seen_here);
+}
+
+/* Returns the least important entry that this run has not seen, or NULL. */
+static struct alert *find_dispensable_entry(struct incidents *table)
+{
+	struct alert *found = NULL;
 
 	EACH_ALERT(problem, table)
-	limit -= problem->last.kind == key->kind;
-	if (found || limit <= 0 || table->count == ALERTS_MAX)
-		return found;
-	found = &table->problems[table->count++];
-	*found = (struct alert){.last = *key, .seen_at = table->now};
-	found->last.happened_at = 0;
+	if (!problem->is_seen_here &&
+	    (!found || alert_importance(problem) < alert_importance(found) ||
+	     (alert_importance(problem) == alert_importance(found) &&
+	      problem->changed_at < found->changed_at)))
+		found = problem;
 	return found;
+}
+
+/* Returns the entry, which may be NULL. */
+static struct alert *init_entry(const struct incidents *table, struct alert *entry,
+				const struct sighting *key)
+{
+	if (entry) {
+		*entry = (struct alert){.last = *key, .seen_at = table->now};
+		entry->last.happened_at = 0;
+	}
+	return entry;
 }
 
 static bool is_forgotten(const struct incidents *table, const struct alert *problem)
@@ -123,6 +167,7 @@ void incidents_begin(struct incidents *table, long long now, long long interval)
 {
 	size_t kept = 0;
 
+	table->previous_run_at = table->now ?: now;
 	table->now = now;
 	table->interval = interval;
 	/* The clock may have been set back. */
@@ -131,7 +176,9 @@ void incidents_begin(struct incidents *table, long long now, long long interval)
 	EACH_ALERT(problem, table)
 	{
 		problem->is_seen_here = problem->is_present = problem->is_selected = false;
-		problem->seen_at = MIN(problem->seen_at, now);
+		correct_future_times(table, problem);
+		if (problem->step > 2 * STEP_MAX)
+			continue;
 		if (is_forgotten(table, problem))
 			problem->step = 0;
 		if (is_older(table, problem->seen_at, RUNS_SETTLE))
@@ -144,43 +191,69 @@ void incidents_begin(struct incidents *table, long long now, long long interval)
 
 bool incidents_is_current(const struct incidents *table, const struct incidents *other)
 {
-	return !is_older(table, other->now, 2LL * RUNS_HEARTBEAT);
+	return llabs(table->now - other->now) < 2LL * RUNS_HEARTBEAT * table->interval;
+}
+
+static bool is_further(const struct alert *theirs, const struct alert *ours)
+{
+	if (theirs->step != ours->step)
+		return theirs->step > ours->step;
+	/* Each part of a partitioned cluster may have reported it. All nodes adopt the later incident. */
+	if (theirs->incident != ours->incident)
+		return theirs->incident > ours->incident;
+	/* A node with an earlier release passes an entry on without its headline. */
+	return theirs->is_headline && !ours->is_headline;
+}
+
+static void merge_entry(struct incidents *table, const struct alert *theirs, bool is_present)
+{
+	const bool has_progress = theirs->step && theirs->step <= STEP_MAX &&
+				  !is_forgotten(table, theirs);
+	struct alert *ours;
+
+	if (!is_present && !has_progress)
+		return;
+	ours = find_problem(table, &theirs->last) ?:
+		       init_entry(table, append_entry(table), &theirs->last);
+	if (!ours)
+		return;
+	if (has_progress && is_further(theirs, ours)) {
+		ours->step = theirs->step;
+		ours->changed_at = theirs->changed_at;
+		ours->due_at = theirs->due_at;
+		ours->incident = theirs->incident;
+		ours->is_headline = theirs->is_headline;
+		ours->has_joined = theirs->has_joined;
+		ours->last.is_consequence = theirs->last.is_consequence;
+		ours->sightings = 0;
+		ours->seen_at = table->now;
+		memcpy(ours->last.text, theirs->last.text, sizeof(ours->last.text));
+		correct_future_times(table, ours);
+	}
+	if (is_present) {
+		ours->is_present = true;
+		ours->seen_at = table->now;
+	}
+}
+
+void incidents_restore(struct incidents *table, const struct incidents *saved)
+{
+	/* The nodes that saw the end of its incidents have forgotten them by now. */
+	const bool is_obsolete = is_older(table, saved->now, RUNS_MEMORY);
+
+	EACH_ALERT(problem, saved)
+	if (!is_obsolete || alert_phase(problem) == PHASE_DUE)
+		merge_entry(table, problem, false);
 }
 
 void incidents_merge(struct incidents *table, const struct incidents *other)
 {
-	/* The nodes that saw the end of its incidents have forgotten them by now. */
-	const bool is_obsolete = is_older(table, other->now, RUNS_MEMORY);
-
+	/* Its entries would return whenever this node has forgotten them. */
+	if (is_older(table, other->now, RUNS_MEMORY) ||
+	    (other->now > table->now && !incidents_is_current(table, other)))
+		return;
 	EACH_ALERT(theirs, other)
-	{
-		const bool is_present = theirs->is_seen_here && incidents_is_current(table, other);
-		const bool has_progress = theirs->step && !is_forgotten(table, theirs) &&
-					  (!is_obsolete || alert_phase(theirs) == PHASE_DUE);
-		struct alert *ours =
-			is_present || has_progress ?
-				find_or_add_problem(table, &theirs->last, MERGED_PER_KIND_MAX) :
-				NULL;
-
-		if (!ours)
-			continue;
-		/* Each part of a partitioned cluster may have reported it. All nodes adopt the later incident. */
-		if (has_progress &&
-		    (theirs->step > ours->step ||
-		     (theirs->step == ours->step && theirs->incident > ours->incident))) {
-			ours->step = theirs->step;
-			ours->changed_at = theirs->changed_at;
-			ours->due_at = theirs->due_at;
-			ours->incident = theirs->incident;
-			ours->sightings = 0;
-			ours->seen_at = table->now;
-			memcpy(ours->last.text, theirs->last.text, sizeof(ours->last.text));
-		}
-		if (is_present) {
-			ours->is_present = true;
-			ours->seen_at = table->now;
-		}
-	}
+	merge_entry(table, theirs, theirs->is_seen_here && incidents_is_current(table, other));
 }
 
 static bool are_in_same_incident(const struct alert *one, const struct alert *other)
@@ -207,16 +280,23 @@ static bool is_new_event(const struct incidents *table, const struct alert *prob
 							    problem->due_at - table->interval);
 }
 
-static void apply_sighting(struct incidents *table, const struct sighting *sighting)
+/* Returns whether an event is recent, or has happened since the previous run, even if the clock was set meanwhile. */
+static bool is_timely_event(const struct incidents *table, long long time)
 {
-	const long long event = sighting->happened_at;
-	const struct sighting overflow = {.kind = sighting->kind, .subject = "others"};
-	struct alert *problem;
+	const long long previous = table->previous_run_at;
 
-	if (event && is_older(table, event, RUNS_EVENT_AGE_MAX))
-		return;
-	problem = find_or_add_problem(table, sighting, ALERTS_PER_KIND_MAX) ?:
-			  find_or_add_problem(table, &overflow, MERGED_PER_KIND_MAX + 1);
+	if (is_in_future(table, time))
+		return is_in_future(table, previous) && time >= previous &&
+		       time < previous + RUNS_EVENT_AGE_MAX * table->interval;
+	return time >= previous || !is_older(table, time, RUNS_EVENT_AGE_MAX);
+}
+
+static void apply_sighting(struct incidents *table, struct alert *problem,
+			   const struct sighting *sighting)
+{
+	const long long event = is_in_future(table, sighting->happened_at) ? table->now :
+									     sighting->happened_at;
+
 	if (!problem || (event && !is_new_event(table, problem, event)))
 		return;
 	/* Its return is news, although other problems have kept its incident open. */
@@ -224,12 +304,33 @@ static void apply_sighting(struct incidents *table, const struct sighting *sight
 	    is_older(table, problem->seen_at, settle_runs(problem)) &&
 	    !incident_is_over(table, problem, 1))
 		enter_phase(table, problem, PHASE_IDLE);
-	memcpy(problem->last.text, sighting->text, sizeof(problem->last.text));
+	if (!problem->is_headline)
+		memcpy(problem->last.text, sighting->text, sizeof(problem->last.text));
+	problem->last.is_consequence = sighting->is_consequence;
 	problem->last.happened_at = MAX(problem->last.happened_at, event);
 	problem->is_seen_here = problem->is_present = true;
 	problem->seen_at = table->now;
 	if (event && alert_phase(problem) == PHASE_IDLE)
 		enter_phase(table, problem, PHASE_DUE);
+}
+
+/* The known problems come first, so that a new one does not displace them. */
+static void apply_sightings(struct incidents *table, const struct observation *observation)
+{
+	for (int adds = 0; adds <= 1; adds++)
+		for (size_t i = 0; i < observation->count; i++) {
+			const struct sighting *sighting = &observation->sightings[i];
+			struct alert *problem;
+
+			if (sighting->happened_at && !is_timely_event(table, sighting->happened_at))
+				continue;
+			problem = find_problem(table, sighting);
+			if (!problem && adds)
+				problem = init_entry(
+					table, append_entry(table) ?: find_dispensable_entry(table),
+					sighting);
+			apply_sighting(table, problem, sighting);
+		}
 }
 
 /* Returns whether `cause` makes it impossible to see whether the problem has ended. */
@@ -322,24 +423,36 @@ static bool explains(const struct incidents *table, const struct alert *cause,
 	return kind <= ALERT_UNREADABLE && is_same_node && !table->blind_runs;
 }
 
+/* A problem that lasts for this long is more than a part of another one's recovery. */
+static bool is_lasting_cause(const struct incidents *table, const struct alert *problem)
+{
+	return alert_phase(problem) != PHASE_IDLE && problem->is_seen_here &&
+	       !problem->last.is_consequence && is_older(table, problem->due_at, RUNS_PLANNED);
+}
+
 static void join_explaining_incident(struct incidents *table, struct alert *problem)
 {
 	const enum alert_phase phase = alert_phase(problem);
 
+	if (is_lasting_cause(table, problem)) {
+		if (phase == PHASE_REPORTED && problem->has_joined)
+			enter_phase(table, problem, PHASE_DUE);
+		return;
+	}
 	if (phase == PHASE_REPORTED || (phase == PHASE_IDLE && !problem->is_seen_here))
 		return;
 	EACH_ALERT(cause, table)
 	if (explains(table, cause, problem)) {
 		enter_phase(table, problem, PHASE_REPORTED);
 		problem->incident = cause->incident;
+		problem->has_joined = true;
 		return;
 	}
 }
 
 void incidents_observe(struct incidents *table, const struct observation *observation)
 {
-	for (size_t i = 0; i < observation->count; i++)
-		apply_sighting(table, &observation->sightings[i]);
+	apply_sightings(table, observation);
 	sustain_concealed_problems(table, observation);
 	update_grace_periods(table, observation->view);
 	EACH_ALERT(problem, table)
@@ -349,30 +462,55 @@ void incidents_observe(struct incidents *table, const struct observation *observ
 	}
 }
 
-/* The turns follow the clock, so a node that is lost or cannot send is passed over without an election. */
-static bool may_send(const struct incidents *table, size_t rank, size_t node_count)
+/*
+ * The turns follow the clock, so a node that is lost or cannot send is passed over without an election. A node whose
+ * runs keep missing its turn does not wait for it.
+ */
+static bool take_turn(struct incidents *table, size_t rank, size_t node_count)
 {
 	const long long run = table->now / table->interval;
 
+	if (node_count <= 1 ||
+	    ((size_t)(run / RUNS_TURN) % node_count == rank && run % RUNS_TURN < RUNS_TURN / 2))
+		table->runs_without_turn = 0;
+	else
+		table->runs_without_turn++;
+	return !table->runs_without_turn ||
+	       table->runs_without_turn > 2LL * RUNS_TURN * (long long)node_count;
+}
+
+static bool may_send(const struct incidents *table)
+{
 	/* A node that has just booted does not know yet what the others have sent. */
 	if (table->blind_runs && table->blind_runs < RUNS_GRACE &&
 	    table->starting_runs < RUNS_GRACE)
 		return false;
-	if (table->now < table->retry_at)
-		return false;
-	return node_count <= 1 ||
-	       ((size_t)(run / RUNS_TURN) % node_count == rank && run % RUNS_TURN < RUNS_TURN / 2);
+	return table->now >= table->retry_at;
+}
+
+/* Something to review shares no message with a problem, which comes first. Returns false if nothing is selected. */
+static bool postpone_reviews(struct incidents *table)
+{
+	bool has_problem = false, has_selected = false;
+
+	EACH_ALERT(problem, table)
+	has_problem |= problem->is_selected && topic_of(problem) != TOPIC_REVIEW;
+	EACH_ALERT(problem, table)
+	{
+		problem->is_selected &= !has_problem || topic_of(problem) != TOPIC_REVIEW;
+		has_selected |= problem->is_selected;
+	}
+	return has_selected;
 }
 
 /* Selects the due problems, and the other current ones of their topics. Returns false if none is due yet. */
 static bool select_new_problems(struct incidents *table)
 {
-	bool is_due[TOPIC_COUNT] = {false}, has_selected = false;
+	bool is_due[TOPIC_COUNT] = {false};
 
 	EACH_ALERT(problem, table)
 	is_due[topic_of(problem)] |= alert_phase(problem) == PHASE_DUE &&
-				     (is_older(table, problem->due_at, RUNS_GATHER) ||
-				      problem->due_at > table->now + table->interval);
+				     is_older(table, problem->due_at, RUNS_GATHER);
 	EACH_ALERT(problem, table)
 	{
 		const bool accompanies = alert_phase(problem) == PHASE_IDLE &&
@@ -380,38 +518,63 @@ static bool select_new_problems(struct incidents *table)
 
 		problem->is_selected = is_due[topic_of(problem)] &&
 				       (alert_phase(problem) == PHASE_DUE || accompanies);
-		has_selected |= problem->is_selected;
 	}
-	return has_selected;
+	return postpone_reviews(table);
 }
 
 /* Incidents that end at about the same time share the message. Returns false if none is over. */
 static bool select_resolved_problems(struct incidents *table)
 {
-	bool is_any_over = false;
+	bool is_problem_over = false, is_review_over = false;
 
 	EACH_ALERT(problem, table)
 	{
 		if (alert_phase(problem) == PHASE_DUE)
 			return false;
-		is_any_over |= incident_is_over(table, problem, 1);
+		if (topic_of(problem) == TOPIC_REVIEW)
+			is_review_over |= incident_is_over(table, problem, 1);
+		else
+			is_problem_over |= incident_is_over(table, problem, 1);
 	}
 	EACH_ALERT(problem, table)
-	problem->is_selected = is_any_over && incident_is_over(table, problem, 2);
-	return is_any_over;
+	problem->is_selected =
+		(topic_of(problem) == TOPIC_REVIEW ? is_review_over : is_problem_over) &&
+		incident_is_over(table, problem, 2);
+	return postpone_reviews(table);
 }
 
 enum message_kind incidents_choose_message(struct incidents *table, size_t rank, size_t node_count)
 {
-	if (!may_send(table, rank, node_count))
+	if (!take_turn(table, rank, node_count) || !may_send(table))
 		return MESSAGE_NONE;
 	if (select_new_problems(table))
 		return MESSAGE_PROBLEM;
 	return select_resolved_problems(table) ? MESSAGE_RESOLVED : MESSAGE_NONE;
 }
 
+bool alert_precedes(const struct alert *one, const struct alert *other)
+{
+	if (one->is_headline != other->is_headline)
+		return one->is_headline;
+	if (one->last.is_consequence != other->last.is_consequence)
+		return other->last.is_consequence;
+	return one->last.kind < other->last.kind;
+}
+
+const struct alert *incidents_headline(const struct incidents *table)
+{
+	const struct alert *first = NULL;
+
+	EACH_ALERT(problem, table)
+	if (problem->is_selected && (!first || alert_precedes(problem, first)))
+		first = problem;
+	return first;
+}
+
 void incidents_record_delivery(struct incidents *table, enum message_kind kind, bool succeeded)
 {
+	const struct alert *headline = incidents_headline(table);
+
 	/* A command that times out may have delivered the message, so the retries must not flood. */
 	if (!succeeded) {
 		const long long runs = 1LL << MIN(table->failed_deliveries, DOUBLINGS_MAX);
@@ -426,7 +589,9 @@ void incidents_record_delivery(struct incidents *table, enum message_kind kind, 
 		if (!problem->is_selected)
 			continue;
 		enter_phase(table, problem, kind == MESSAGE_PROBLEM ? PHASE_REPORTED : PHASE_IDLE);
-		if (kind == MESSAGE_PROBLEM)
+		if (kind == MESSAGE_PROBLEM) {
 			problem->incident = table->now;
+			problem->is_headline = problem == headline;
+		}
 	}
 }

@@ -6,14 +6,21 @@
  * phases idle, due and reported, and is idle again when its end has been reported. Its `step` counts these changes, so
  * the higher step wins a merge and no node has to lead. The problems that one message has reported form an incident.
  *
+ * Invariant: a problem that lasts, and that no table records as reported, is in a message within a bounded number of
+ * runs, whatever else the tables hold. Stored state cannot prevent that, because a sighting always gets an entry, no
+ * time is believed that lies in the future, and every wait for another node or message has a limit.
+ *
  * Times are in seconds since 1970. Waits are in runs, which are `interval` seconds apart.
  */
 #pragma once
 
 #include <stddef.h>
 
+#include "cli/alert/outage.h"
+
 /* The most serious comes first. */
 enum alert_kind {
+	ALERT_CLUSTER_OUTAGE, /* no node was running */
 	ALERT_NO_QUORUM,
 	ALERT_UNREADABLE, /* the cluster's daemons hang or have failed */
 	ALERT_DOWN,
@@ -41,9 +48,10 @@ enum alert_runs {
 	RUNS_GRACE = 20,    /* after a start of Pacemaker, planned work or a serious message */
 	RUNS_TURN = 6,	    /* of one node, which starts sending only in the first half */
 	RUNS_RETRY_MAX = 60,
-	RUNS_EVENT_AGE_MAX = 40,
-	RUNS_HEARTBEAT = 40, /* after which a node publishes an unchanged table again */
-	RUNS_MEMORY = 5760,  /* for which a problem is remembered after its end */
+	RUNS_EVENT_AGE_MAX = 40,  /* unless it has happened since the previous run */
+	RUNS_CLOCK_TOLERANCE = 2, /* by which another node's clock may be ahead */
+	RUNS_HEARTBEAT = 40,	  /* after which a node publishes an unchanged table again */
+	RUNS_MEMORY = 5760,	  /* for which a problem is remembered after its end */
 };
 
 /* The kind, subject and node identify a problem. Either string may be empty. */
@@ -86,7 +94,9 @@ struct alert {
 	long long changed_at; /* when the step changed */
 	long long due_at;     /* when it last became due, or was reported without that */
 	long long incident;   /* the time of the message that it belongs to */
-	bool is_seen_here;    /* in the last run */
+	bool is_headline; /* the subject of that message named it, with the text that it still has */
+	bool has_joined;  /* the incident after its message, so that it was in none */
+	bool is_seen_here; /* in the last run */
 
 	/* Local. */
 	long long seen_at;   /* when there was last no evidence of its end */
@@ -100,25 +110,37 @@ static inline enum alert_phase alert_phase(const struct alert *problem)
 	return (enum alert_phase)(problem->step % PHASE_COUNT);
 }
 
-/* Further problems of a kind share one entry. Other nodes may have chosen other ones to keep. */
-#define ALERTS_PER_KIND_MAX 7
-#define MERGED_PER_KIND_MAX (2 * ALERTS_PER_KIND_MAX)
-#define ALERTS_MAX ((size_t)ALERT_KIND_COUNT * (MERGED_PER_KIND_MAX + 1))
+#define ALERT_IMPORTANCE_MAX 3
+
+/* Returns how much is lost with an entry, from 0 for the memory of an ended problem to the maximum for a due one. */
+int alert_importance(const struct alert *problem);
+
+/* The number of problems that can be seen at the same time. They displace all other entries. */
+#define ALERTS_MAX 1024
 
 struct incidents {
-	struct alert problems[ALERTS_MAX];
-	size_t count;
 	long long now, interval;
+	struct restart restart; /* of this node, until the cluster has evaluated it */
 
 	/* Local. */
+	long long previous_run_at;
+	long long running_at; /* the last run that reached Pacemaker */
+	bool awaits_start;    /* Pacemaker has been stopped, or the node has booted, since then */
+	long long runs_without_turn;
 	long long starting_runs; /* since Pacemaker has started; RUNS_GRACE once that is complete */
 	long long blind_runs;	 /* since the cluster's state was last reliable */
 	long long planned_until; /* the end of the grace period after planned work */
 	long long failed_deliveries, retry_at;
+
+	size_t count;
+	struct alert problems[ALERTS_MAX]; /* last, because only `count` of them are initialized */
 };
 
 /* Starts a run. */
 void incidents_begin(struct incidents *table, long long now, long long interval);
+
+/* Adopts the progress in the table that this node saved before it booted. */
+void incidents_restore(struct incidents *table, const struct incidents *saved);
 
 /* Returns whether a table was published recently, so that its node still runs `quorate alert`. */
 bool incidents_is_current(const struct incidents *table, const struct incidents *other);
@@ -140,6 +162,15 @@ enum message_kind {
  * `quorate alert`, `rank` precede this one.
  */
 enum message_kind incidents_choose_message(struct incidents *table, size_t rank, size_t node_count);
+
+/*
+ * Returns whether a message lists one problem before the other: the subject of an earlier message, then causes, then
+ * consequences, each by seriousness.
+ */
+bool alert_precedes(const struct alert *one, const struct alert *other);
+
+/* Returns the selected problem that the subject names, or NULL if none is selected. */
+const struct alert *incidents_headline(const struct incidents *table);
 
 /* Records the result of sending that message. After a failure it is chosen again later. */
 void incidents_record_delivery(struct incidents *table, enum message_kind kind, bool succeeded);

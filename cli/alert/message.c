@@ -17,6 +17,7 @@
 #define SENDMAIL_PATH "/usr/sbin/sendmail"
 #define SEND_TIMEOUT_MS 25000
 #define SUBJECT_MAX 200	    /* bytes */
+#define CLUSTER_NAME_MAX 64 /* bytes of it in a subject */
 #define MAIL_LINE_MAX 900   /* SMTP allows 998 */
 #define ENCODED_WORD_MAX 39 /* bytes that fit a line of RFC 2047 */
 
@@ -93,49 +94,87 @@ void message_release(struct message *message)
 	buf_release(&message->body);
 }
 
-/* Appends the selected or the other open problems, most serious first. Returns the first, or NULL. */
-static const struct alert *list_problems(const struct incidents *table, bool selected,
-					 const char *heading, struct buf *text)
+static int compare_alerts(const void *a, const void *b)
 {
-	const struct alert *first = NULL;
+	const struct alert *one = *(const struct alert *const *)a,
+			   *other = *(const struct alert *const *)b;
 
-	for (enum alert_kind kind = 0; kind < ALERT_KIND_COUNT; kind++)
-		for (size_t i = 0; i < table->count; i++) {
-			const struct alert *problem = &table->problems[i];
-			const bool is_idle = alert_phase(problem) == PHASE_IDLE;
-			const time_t since = (time_t)(is_idle ? table->now : problem->due_at);
-			struct tm tm = {0};
-			char date[32] = "";
+	return (int)alert_precedes(other, one) - (int)alert_precedes(one, other) ?:
+		       (one > other) - (one < other);
+}
 
-			if (problem->last.kind != kind || problem->is_selected != selected ||
-			    (!selected && is_idle))
-				continue;
-			if (gmtime_r(&since, &tm))
-				(void)strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &tm);
-			buf_addf(text, "%s  %s  %s\n", first ? "" : heading, date,
-				 problem->last.text);
-			first = first ?: problem;
+/* Appends the selected or the other open problems, in at most `rows_max` lines after the heading. */
+static void list_problems(const struct incidents *table, bool selected, const char *heading,
+			  size_t rows_max, struct buf *text)
+{
+	const struct alert *rows[ALERTS_MAX];
+	size_t count = 0, shown;
+
+	for (size_t i = 0; i < table->count; i++)
+		if (table->problems[i].is_selected == selected &&
+		    (selected || alert_phase(&table->problems[i]) != PHASE_IDLE))
+			rows[count++] = &table->problems[i];
+	if (!count)
+		return;
+	qsort((void *)rows, count, sizeof(const struct alert *), compare_alerts);
+	shown = count > rows_max ? rows_max - 1 : count;
+	buf_addf(text, "%s:\n", heading);
+	for (size_t i = 0; i < shown; i++) {
+		buf_adds(text, "  ");
+		add_utc_time(text,
+			     alert_phase(rows[i]) == PHASE_IDLE ? table->now : rows[i]->due_at);
+		buf_addf(text, "  %s\n", rows[i]->last.text);
+	}
+	if (shown < count)
+		buf_addf(text, "  and %zu more\n", count - shown);
+	buf_adds(text, "\n");
+}
+
+/* Appends at most `limit` bytes. A longer text ends after a word, if it has several, and with an ellipsis. */
+static void add_shortened(struct buf *line, const char *text, size_t limit)
+{
+	size_t length;
+
+	if (strlen(text) <= limit) {
+		buf_adds(line, text);
+		return;
+	}
+	length = utf8_truncated_length(text, limit - strlen("..."));
+	for (size_t end = length; end > length / 2; end--)
+		if (text[end] == ' ') {
+			length = end - (strchr(",;:.", text[end - 1]) != NULL);
+			break;
 		}
-	buf_adds(text, first ? "\n" : "");
-	return first;
+	buf_addf(line, "%.*s...", (int)length, text);
 }
 
 void message_describe(struct message *message, const struct incidents *table,
 		      enum message_kind kind, const char *cluster)
 {
+	const struct alert *headline = incidents_headline(table);
 	const bool is_resolved = kind == MESSAGE_RESOLVED;
-	const struct alert *first = list_problems(
-		table, true, is_resolved ? "Resolved:\n" : "New problems:\n", &message->body);
-	size_t count = 0;
+	const bool is_review = headline && headline->last.kind == ALERT_REVIEW;
+	const char *label = is_review ? "REVIEW" : "PROBLEM";
+	const char *heading = is_review ? "To review" : "New problems";
+	AUTO_BUF struct buf more = BUF_INIT;
+	size_t other_causes = 0;
 
-	(void)list_problems(table, false, "Other open problems:\n", &message->body);
-	for (size_t i = 0; i < table->count; i++)
-		count += table->problems[i].is_selected;
 	message->kind = is_resolved ? "resolved" : "problem";
-	buf_addf(&message->subject, "[%s] %s: %s", cluster, is_resolved ? "RESOLVED" : "PROBLEM",
-		 first ? first->last.text : "");
-	if (count > 1)
-		buf_addf(&message->subject, " (and %zu more)", count - 1);
+	list_problems(table, true, is_resolved ? "Resolved" : heading, MESSAGE_SELECTED_ROWS_MAX,
+		      &message->body);
+	list_problems(table, false, "Other open problems", MESSAGE_OTHER_ROWS_MAX, &message->body);
+	for (const struct alert *other = table->problems; other < table->problems + table->count;
+	     other++)
+		other_causes += other->is_selected && other != headline &&
+				!other->last.is_consequence;
+	if (other_causes)
+		buf_addf(&more, " (and %zu more)", other_causes);
+	buf_adds(&message->subject, "[");
+	add_shortened(&message->subject, cluster, CLUSTER_NAME_MAX);
+	buf_addf(&message->subject, "] %s: ", is_resolved ? "RESOLVED" : label);
+	add_shortened(&message->subject, headline ? headline->last.text : "",
+		      SUBJECT_MAX - message->subject.length - more.length);
+	buf_adds(&message->subject, more.data);
 }
 
 static void copy_subject(const struct message *message, char line[SUBJECT_MAX + 1])

@@ -26,7 +26,11 @@ struct message {
 
 void message_release(struct message *message);
 
-/* Sets the kind and subject, and starts the body with the table's selected problems and the other open ones. */
+/* The lines of each list, without its heading and the empty line that follows it. */
+#define MESSAGE_SELECTED_ROWS_MAX 5
+#define MESSAGE_OTHER_ROWS_MAX 3
+
+/* Sets the kind and subject, and appends lists of the selected problems and of the other open ones to the body. */
 void message_describe(struct message *message, const struct incidents *table,
 		      enum message_kind kind, const char *cluster);
 

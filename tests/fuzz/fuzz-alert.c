@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * The inputs of `quorate alert`: its configuration, another node's table, and a cleared failure. No input adds a header
- * to the mail, or makes the table unreadable.
+ * The inputs of `quorate alert`: its configuration, a stored table, a cleared failure, and Pacemaker's log. No input adds
+ * a header to the mail, or makes the table unreadable or too large to publish.
  */
 
 #include <stdint.h>
@@ -23,6 +23,19 @@ static void check_headers(const char *mail)
 		abort();
 }
 
+static void scan_log(const char *text)
+{
+	AUTO_FREE char *copy = xstrdup(text);
+	AUTO_BUF struct buf description = BUF_INIT;
+	struct log_scan scan = {.alive_at = 0};
+	struct outage_evidence evidence = {.configured_nodes = 1};
+
+	for (char *rest = copy; rest;)
+		log_scan_line(&scan, strsep(&rest, "\n"), 1800000000);
+	outage_add_node(&evidence, &scan.restart);
+	(void)outage_describe(&evidence, &description);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct incidents table, other;
@@ -32,7 +45,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	AUTO_BUF struct buf mail = BUF_INIT, stored = BUF_INIT;
 	struct alert_config config;
 
-	memset(&table, 0, sizeof(table));
+	scan_log(text);
+	(void)table_parse(text, size % 2 ? strlen(text) : 0, &table);
 	incidents_begin(&table, 1800000000, 15);
 	if (table_parse(text, strlen(text), &other))
 		incidents_merge(&table, &other);
@@ -45,6 +59,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check_headers(mail.data);
 	table_format_local(&table, &stored);
 	if (!table_parse(stored.data, stored.length, &other) || other.count != table.count)
+		abort();
+	buf_clear(&stored);
+	table_format_shared(&table, &stored);
+	if (stored.length > SHARED_TABLE_TEXT_MAX)
 		abort();
 	return 0;
 }
