@@ -128,7 +128,8 @@ bool primary_is_stale(enum agent_with_daemon agent, const json_t *status)
 	return json_get_bool(primary_node_status(agent, status), "stale");
 }
 
-bool source_reports_problem(enum agent_with_daemon agent, const json_t *status)
+/* Such an rsync source announces no changes, so its targets cannot know what they lack. */
+static bool source_reports_problem(enum agent_with_daemon agent, const json_t *status)
 {
 	return agent == DAEMON_RSYNC &&
 	       *json_string_or_empty(primary_node_status(agent, status), "problem");
@@ -185,7 +186,7 @@ static const char *rsync_promotion_obstacle(const json_t *node)
 	return json_get_bool(node, "whole") ? NULL : "its copy is incomplete";
 }
 
-static bool rsync_has_generation_of_source(const json_t *status, const json_t *node)
+bool rsync_has_generation_of_source(const json_t *status, const json_t *node)
 {
 	return json_equal(json_object_get(node, "generation"),
 			  json_object_get(primary_node_status(DAEMON_RSYNC, status), "generation"));
@@ -305,92 +306,13 @@ const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *nod
 	return node_status_by_name(status, xml_attr_or_empty(node, "name"));
 }
 
-#define RSYNC_EXPOSURE_LIMIT_S 30 /* see rsync/state/exposure.h */
-
-#define add_problem(problems, ...) json_append(problems, json_sprintf(__VA_ARGS__))
-
-/* Adds why a responding replica or target is not following a responding primary or source, if it is not. */
-static void add_follower_problem(enum agent_with_daemon agent, const json_t *status,
-				 const json_t *report, json_t *problems)
+json_t *node_status_in_sync(enum agent_with_daemon agent, const json_t *status,
+			    const json_t *report)
 {
-	const char *node = json_string_or_empty(report, "node");
+	const bool incomplete = agent == DAEMON_MYSQL && !json_object_get(report, "in_sync");
 
-	if (!node_status_is_replicating(agent, status, report))
-		add_problem(problems, "not replicating on %s", node);
-	else if (agent == DAEMON_RSYNC && json_get_bool(report, "whole") &&
-		 !rsync_has_generation_of_source(status, report))
-		add_problem(problems, "%s has not caught up with the new source", node);
-}
-
-/* The local mysql or rsync daemon collects the reports of all nodes. */
-static void add_replication_problems(const struct resource_state *resource, const char *id,
-				     enum agent_with_daemon agent, const json_t *status,
-				     json_t *problems)
-{
-	const json_t *reports = json_object_get(status, "nodes");
-	const json_t *primary = primary_node_status(agent, status);
-
-	/* A daemon notices a lost node seconds before Corosync has formed a new membership. */
-	if (json_array_size(reports) > 1 && json_is_false(json_object_get(status, "quorate")))
-		add_problem(problems, "quorum is not confirmed on this node");
-	STATE_EACH_INSTANCE(instance, reports ? resource : NULL)
-		if (instance->running && !strcmp(instance->id, id) &&
-		    !node_status_by_id_or_name(status, xml_child(instance->element, "node")))
-			add_problem(problems, "no status report from %s", instance->node);
-	if (json_array_size(reports) > 1 &&
-	    json_get_number(status, "exposure") > RSYNC_EXPOSURE_LIMIT_S)
-		add_problem(problems, "changes have been only on %s for more than %d s",
-			    json_string_or_empty(primary, "node"), RSYNC_EXPOSURE_LIMIT_S);
-	JSON_EACH(report, reports) {
-		const char *node = json_string_or_empty(report, "node");
-
-		if (json_get_number(report, "errant") > 0)
-			add_problem(problems, "errant transactions on %s", node);
-		if (*json_string_or_empty(report, "problem"))
-			add_problem(problems, "%s: %s", node,
-				    json_string_or_empty(report, "problem"));
-		if (json_get_bool(report, "stale"))
-			add_problem(problems, "not responding on %s", node);
-		else if (primary && report != primary && !primary_is_stale(agent, status))
-			add_follower_problem(agent, status, report, problems);
-	}
-}
-
-static bool has_enough_live_servers(const json_t *service)
-{
-	JSON_EACH(server, json_object_get(service, "servers"))
-		if (!json_get_bool(server, "fallback") &&
-		    json_member_equals(server, "state", "alive"))
-			return !json_is_false(json_object_get(service, "quorum"));
-	return false;
-}
-
-static void add_balancer_problems(const json_t *status, json_t *problems)
-{
-	if (json_get_bool(status, "cut_off"))
-		add_problem(problems, "this node cannot reach any real server");
-	JSON_EACH(service, json_object_get(status, "services"))
-		if (!has_enough_live_servers(service))
-			add_problem(problems, "too few real servers for %s",
-				    json_string_or_empty(service, "service"));
-}
-
-json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
-			       const json_t *status)
-{
-	const enum agent_with_daemon agent = daemon_agent_of(resource->first_instance->agent);
-	json_t *problems = json_array();
-
-	if (json_is_string(status))
-		add_problem(problems, "cannot determine its state on this node: %s",
-			    json_string_value(status));
-	if (agent == DAEMON_IPVS)
-		add_balancer_problems(status, problems);
-	else
-		add_replication_problems(resource, id, agent, status, problems);
-	if (agent == DAEMON_MYSQL && *json_string_or_empty(status, "error"))
-		add_problem(problems, "local server: %s", json_string_or_empty(status, "error"));
-	if (agent == DAEMON_MYSQL && json_get_bool(status, "fenced"))
-		add_problem(problems, "writes are blocked on this node");
-	return problems;
+	if (!report || incomplete || json_get_bool(report, "stale") ||
+	    primary_is_stale(agent, status) || source_reports_problem(agent, status))
+		return json_null();
+	return json_boolean(!daemon_status_replica_problem(agent, status, report));
 }

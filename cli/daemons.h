@@ -50,9 +50,6 @@ const json_t *primary_node_status(enum agent_with_daemon agent, const json_t *st
 /* Returns whether the primary or source has stopped reporting, so that no replica can know what it lacks. */
 bool primary_is_stale(enum agent_with_daemon agent, const json_t *status);
 
-/* Such an rsync source announces no changes, so its targets cannot know what they lack. */
-bool source_reports_problem(enum agent_with_daemon agent, const json_t *status);
-
 /* Returns the lag in an element of "nodes", or NULL if no primary or source reports, or it is not known. */
 json_t *node_status_lag(enum agent_with_daemon agent, const json_t *status, const json_t *node);
 
@@ -73,6 +70,8 @@ const char *daemon_status_failover_obstacle(enum agent_with_daemon agent, const 
 /* Returns whether the node receives and applies changes from a primary or source, in sync or not. */
 bool node_status_is_replicating(enum agent_with_daemon agent, const json_t *status,
 				const json_t *node);
+
+bool rsync_has_generation_of_source(const json_t *status, const json_t *node);
 
 /* Returns whether the watcher in an element of "nodes" hands the writers' address over between two primaries. */
 bool mysql_node_guards_address(const json_t *node);
@@ -99,8 +98,8 @@ void daemon_statuses_query(struct daemon_statuses *statuses, const struct resour
 const json_t *node_status_by_id_or_name(const json_t *status, const xmlNode *node);
 
 /*
- * Returns a new array with one string for each problem that a value of by_instance_id (which may be NULL) reveals
- * about the resource's instances with that id.
+ * Returns whether the node of that report is a replica or target in sync, as a new boolean; null without a current
+ * report of that node and of the primary or source.
  */
-json_t *daemon_health_problems(const struct resource_state *resource, const char *id,
-			       const json_t *status);
+json_t *node_status_in_sync(enum agent_with_daemon agent, const json_t *status,
+			    const json_t *report);

@@ -11,7 +11,38 @@ const char *legacy_degraded_code(const char *text)
 		return DEGRADED_WITHHELD;
 	if (starts_with(text, "write conflict with the other primary"))
 		return DEGRADED_WRITE_CONFLICT;
+	if (starts_with(text, "local files were saved as conflicts in "))
+		return DEGRADED_CONFLICTS;
 	return strstr(text, "which a failover needs") ? DEGRADED_CREDENTIALS : NULL;
+}
+
+bool legacy_concerns_replica(const char *text)
+{
+	return starts_with(text, "no replica is in sync") ||
+	       (starts_with(text, "node ") && strstr(text, " is not in sync"));
+}
+
+bool legacy_concerns_primary(const char *text)
+{
+	return starts_with(text, "there is no primary") ||
+	       starts_with(text, "not replicating from primary");
+}
+
+enum requested_action legacy_requested_action(const char *text)
+{
+	if (strstr(text, "run START REPLICA SQL_THREAD"))
+		return REQUESTS_APPLIER_START;
+	return strstr(text, "quorate-rsync allow") ? REQUESTS_CONFIRMATION : REQUESTS_NOTHING;
+}
+
+bool legacy_concerns_real_servers(const char *text)
+{
+	return strstr(text, " real servers") || strstr(text, "only the fallback is serving");
+}
+
+bool legacy_concerns_quorum(const char *text)
+{
+	return strstr(text, "quorum") && !legacy_concerns_real_servers(text);
 }
 
 bool legacy_problem_is_storage(const char *problem)

@@ -23,8 +23,8 @@
 #include "cli/alert/sightings.h"
 #include "cli/alert/table_text.h"
 #include "cli/cluster/corosync_conf.h"
-#include "cli/status/screen.h"
-#include "cli/status/status.h"
+#include "cli/problems/inspection.h"
+#include "cli/problems/text.h"
 #include "cli/subcommands.h"
 #include "cli/timeline/logs.h"
 #include "cluster/node_attribute.h"
@@ -44,7 +44,6 @@
 #define INTERVAL_DEFAULT_S 15
 #define INTERVAL_MAX_S 3600
 #define TOOL_TIMEOUT_MS 5000
-#define WHY_TIMEOUT_MS 15000 /* with the delivery, it must fit into the second half of a turn */
 
 struct alert_run {
 	const struct command_line *line;
@@ -69,26 +68,15 @@ static void release_run(struct alert_run **run)
 	free(*run);
 }
 
-static int observe_status(const struct status_input *input, void *data)
+static void observe_cluster(struct alert_run *run, const struct inspection *inspection)
 {
-	struct alert_run *run = data;
-	AUTO_JSON json_t *summary = summary_make(input);
-
-	observation_add_status(&run->observation, input, summary, run->node);
-	screen_print(summary, false, &run->status_text);
-	return 0;
-}
-
-static int observe_cluster(const struct status_input *input, void *data)
-{
-	struct alert_run *run = data;
-
-	XML_EACH(node, state_section(input->state, "nodes"), "node")
+	XML_EACH(node, state_section(inspection->evidence.state, "nodes"), "node")
 		if (xml_attr_equals(node, "type", "member")) {
 			run->outage.configured_nodes++;
 			run->outage.online_nodes += xml_attr_is_true(node, "online");
 		}
-	return observe_status(input, run);
+	observation_add_problems(&run->observation, &inspection->evidence, &inspection->problems);
+	(void)problems_print(&inspection->problems, &run->status_text);
 }
 
 static bool cluster_units_have_failed(void)
@@ -109,14 +97,17 @@ static void add_unreadable_cluster(struct alert_run *run, const char *reason)
 static void observe(struct alert_run *run)
 {
 	const struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
+	AUTO_INSPECTION struct inspection inspection = INSPECTION_INIT;
 	struct fault fault = FAULT_INIT;
 	int r;
 
 	local_node_name(&deadline, run->node);
-	r = status_query(observe_cluster, run, &fault);
-	if (!r)
+	r = inspection_run(&inspection, POLLED_INSPECTION_TIMEOUT_MS, &fault);
+	if (!r) {
+		observe_cluster(run, &inspection);
 		return;
-	buf_addf(&run->status_text, "%s\n", fault.reason);
+	}
+	problems_print_unreadable(r, fault.reason, &run->status_text);
 	if (r != -ENOTCONN)
 		add_unreadable_cluster(run, fault.reason);
 	else if (cluster_units_have_failed())
@@ -271,20 +262,6 @@ static void save_table(struct alert_run *run)
 						       shared.data, shared.length));
 }
 
-/* It runs as a child, so that a slow simulation can be ended. */
-static void add_why_text(struct buf *body)
-{
-	const struct deadline deadline = deadline_in(WHY_TIMEOUT_MS);
-	char path[COMMAND_PATH_MAX];
-	const char *const argv[] = {path, "why", NULL};
-	int status, r = sibling_program_path("quorate", path);
-
-	if (!r)
-		r = spawn_run(argv, &deadline, body, &status);
-	if (r)
-		buf_addf(body, "cannot run quorate why: %s\n", strerror(-r));
-}
-
 /* Without a kind, it is a test message. Returns whether it was handed over. */
 static bool send_message(struct alert_run *run, enum message_kind kind)
 {
@@ -295,15 +272,14 @@ static bool send_message(struct alert_run *run, enum message_kind kind)
 
 	(void)corosync_load_file(COROSYNC_CONF_PATH, NULL, &corosync);
 	cluster = record_get(&corosync, "totem.cluster_name") ?: run->node;
+	buf_addf(&message.body, "%s\n", run->status_text.data);
 	if (kind == MESSAGE_NONE) {
 		message.kind = "test";
 		buf_addf(&message.subject, "[%s] TEST: a message from %s", cluster, run->node);
 	} else {
 		message_describe(&message, &run->table, kind, cluster);
 	}
-	buf_addf(&message.body, "%s# quorate status\n%s\n%s# quorate why\n", run->node,
-		 run->status_text.data, run->node);
-	add_why_text(&message.body);
+	buf_addf(&message.body, "Sent by %s. For details, run quorate status there.\n", run->node);
 	if (message_send(&message, &run->config, &fault)) {
 		run->has_failed = command_fail(run->line, "cannot send the message \"%s\": %s",
 					       message.subject.data, fault.reason);

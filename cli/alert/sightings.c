@@ -4,15 +4,12 @@
 
 #include <limits.h>
 #include <stdarg.h>
-#include <time.h>
 
 #include "base/num.h"
 #include "base/text.h"
-#include "cli/cluster/backup.h"
-#include "cli/status/nagios.h"
-#include "cli/status/screen.h"
+#include "cli/fencing/fencing.h"
 #include "cli/timeline/events.h"
-#include "command/json_members.h"
+#include "command/memory.h"
 
 struct sighting *observation_add(struct observation *observation, enum alert_kind kind,
 				 const char *subject, const char *node, const char *format, ...)
@@ -34,13 +31,23 @@ void observation_add_offline_node(struct observation *observation, const char *n
 	observation_add(observation, ALERT_PLANNED, "", node, "the cluster is stopped on %s", node);
 }
 
-static void add_failure(struct observation *observation, const char *resource, const char *node,
-			const char *reason, long long time)
+/* Adds an event, in the words of the problem that it has left, if there is one. */
+static void add_event(struct observation *observation, enum alert_kind kind, const char *subject,
+		      const char *node, const struct problem *problem, long long time)
 {
-	if (time > 0)
-		observation_add(observation, ALERT_FAILURE, resource, node, "%s failed on %s%s%s",
-				resource, node, *reason ? ": " : "", reason)
-			->happened_at = time;
+	struct sighting *event;
+
+	if (time <= 0)
+		return;
+	if (problem)
+		event = observation_add(observation, kind, subject, node, "%s", problem->text.data);
+	else if (kind == ALERT_FAILURE)
+		event = observation_add(observation, kind, subject, node, "%s failed on %s",
+					subject, node);
+	else
+		event = observation_add(observation, kind, subject, node, "%s was fenced", node);
+	event->happened_at = time;
+	event->is_consequence = problem && problem->cause;
 }
 
 void observation_add_cleared_failure(struct observation *observation, const char *value)
@@ -51,7 +58,7 @@ void observation_add_cleared_failure(struct observation *observation, const char
 	long long time;
 
 	if (node && !num_parse(time_text, 1, UINT_MAX, &time))
-		add_failure(observation, resource, node, "", time);
+		add_event(observation, ALERT_FAILURE, resource, node, NULL, time);
 }
 
 /* Returns seconds since 1970, or 0 if the attribute is missing or invalid. */
@@ -65,193 +72,200 @@ static long long time_in(const xmlNode *element, const char *attribute)
 }
 
 /* A failure stays in the status until a cleanup, so it counts as an event and not as a condition. */
-static void add_failures(struct observation *observation, const struct status_input *input)
+static void add_failure_events(struct observation *observation, const xmlNode *node_state,
+			       const struct problem_list *problems)
 {
-	XML_EACH(node, input->cib->status, "node_state") {
-		const char *name = xml_attr_or_empty(node, "uname");
+	const char *node = xml_attr_or_empty(node_state, "uname");
 
-		XML_EACH_IN_TREE(pair, xml_child(node, "transient_attributes")) {
-			const char *operation =
-				skip_prefix(xml_attr_or_empty(pair, "name"), "last-failure-");
-			AUTO_FREE char *id = xstrdup(operation ?: "");
-			const xmlNode *failure;
+	XML_EACH_IN_TREE(pair, xml_child(node_state, "transient_attributes")) {
+		const char *operation =
+			skip_prefix(xml_attr_or_empty(pair, "name"), "last-failure-");
+		AUTO_FREE char *id = xstrdup(operation ?: "");
 
-			if (!operation)
-				continue;
-			id[strcspn(id, "#")] = '\0';
-			failure = state_last_failure(input->state, id, name);
-			add_failure(observation, id, name,
-				    failure ? state_failure_reason(failure) : "",
-				    strtoll(xml_attr_or_empty(pair, "value"), NULL, 10));
-		}
+		if (!operation)
+			continue;
+		id[strcspn(id, "#")] = '\0';
+		add_event(observation, ALERT_FAILURE, id, node,
+			  problem_find(problems, PROBLEM_FAILED, id, node) ?:
+				  problem_find(problems, PROBLEM_FAILED_EARLIER, id, node),
+			  strtoll(xml_attr_or_empty(pair, "value"), NULL, 10));
 	}
-	XML_EACH(node, state_section(input->state, "node_history"), "node")
-		XML_EACH(history, node, "resource_history") {
-			const char *id = xml_attr_or_empty(history, "id"),
-				   *name = xml_attr_or_empty(node, "name");
-
-			if (cib_node_has_given_way(input->cib, name, id))
-				observation_add(observation, ALERT_FAILURE, id, name,
-						"%s has left %s, which could not serve it", id,
-						name);
-		}
 }
 
-static void add_fencing_events(struct observation *observation, const struct cluster_state *state)
+static void add_fencing_events(struct observation *observation, const struct cluster_state *state,
+			       const struct problem_list *problems)
 {
 	XML_EACH(event, state_section(state, "fence_history"), "fence_event") {
 		const char *node = xml_attr_or_empty(event, "target");
-		const long long time = time_in(event, "completed");
 
-		if (time > 0 && xml_attr_equals(event, "status", "success") &&
-		    !xml_attr_equals(event, "action", "on"))
-			observation_add(observation, ALERT_NODE_LOST, "", node, "%s was fenced",
-					node)
-				->happened_at = time;
+		if (fence_event_is_power_off(event))
+			add_event(observation, ALERT_NODE_LOST, "", node,
+				  problem_find(problems, PROBLEM_NODE_FENCED, "", node),
+				  time_in(event, "completed"));
 	}
 }
 
-/* Returns whether the node is absent or in planned work, so that it needs no other sighting. */
-static bool add_node_state(struct observation *observation, const xmlNode *node)
+/* Pacemaker shows a blocked resource as unmanaged too, but that is an outage and has another kind. */
+static bool is_left_to_administrator(const struct evidence *evidence,
+				     const struct problem_list *problems, const char *id)
 {
-	const char *name = xml_attr_or_empty(node, "name"), *status = state_node_status(node);
-
-	if (xml_get_attr(node, "id_as_resource"))
-		return false;
-	if (!strcmp(status, "unclean") ||
-	    (!strcmp(status, "offline") && xml_attr_is_true(node, "expected_up")))
-		observation_add(observation, ALERT_NODE_LOST, "", name, "%s was lost", name);
-	else if (word_is_in(status, "offline shutdown"))
-		observation_add_offline_node(observation, name);
-	else if (word_is_in(status, "standby maintenance") &&
-		 !xml_attr_is_true(node, "standby_onfail"))
-		observation_add(observation, ALERT_PLANNED, "", name, "%s is in %s", name, status);
-	else
-		return false;
-	return true;
-}
-
-static bool is_left_to_administrator(const struct resource_state *resource)
-{
-	STATE_EACH_INSTANCE(instance, resource)
-		if (instance->managed || xml_attr_is_true(instance->element, "blocked"))
+	STATE_EACH_INSTANCE(instance, state_find_resource(evidence->state, id))
+		if (!problem_find(problems, PROBLEM_UNMANAGED, id, instance->node ?: ""))
 			return false;
-	return true;
+	return problem_find(problems, PROBLEM_UNMANAGED, id, NULL);
 }
 
-static void add_resource(struct observation *observation, const struct status_input *input,
-			 const json_t *item, const char *text)
+/* Returns the kind under which a lasting problem is reported, or ALERT_KIND_COUNT if it needs no message. */
+static enum alert_kind alert_kind_of(const struct problem *problem)
 {
-	const char *id = json_string_or_empty(item, "resource");
-	const enum nagios_state state = nagios_rate_resource(input, item);
-
-	if (observation->view == VIEW_UNMONITORED)
-		return;
-	if (is_left_to_administrator(state_find_resource(input->state, id)))
-		observation_add(observation, ALERT_PLANNED, id, "", "%s is unmanaged", id);
-	else if (state == NAGIOS_CRITICAL)
-		observation_add(observation, ALERT_DOWN, id, "", "%s is down", id);
-	else if (state != NAGIOS_OK || !json_get_bool(item, "healthy"))
-		observation_add(observation, ALERT_DEGRADED, id, "", "%s is degraded: %s", id,
-				text);
-}
-
-static void add_item(struct observation *observation, const struct status_input *input,
-		     const struct screen_section *list, const json_t *item, const char *text)
-{
-	const char *name = json_string_or_empty(item, list->name_json_key);
-	const bool is_failure = !strcmp(list->json_path, "failures");
-
-	if (word_is_in(list->json_path, "addresses balancers directories databases others")) {
-		add_resource(observation, input, item, text);
-		return;
-	}
-	if (!strcmp(list->json_path, "nodes") &&
-	    add_node_state(observation, state_find_node(input->state, name)))
-		return;
-	if (json_get_bool(item, "healthy") || (is_failure && !json_get_bool(item, "degraded")) ||
-	    !strcmp(name, CERTIFICATE_NOTICE_SUBJECT) || !strcmp(name, BACKUP_NOTICE_SUBJECT))
-		return;
-	if (!strcmp(list->json_path, "failover"))
-		observation_add(observation, ALERT_NO_FAILOVER, name, "",
-				"no node could take over %s", name);
-	else
-		observation_add(observation, ALERT_DEGRADED, name,
-				is_failure ? json_string_or_empty(item, "node") : "", "%s: %s",
-				name, text);
-}
-
-/* Each has its own subject, so that a lasting problem hides no new one. */
-static void add_backup_problems(struct observation *observation, const struct cib *cib)
-{
-	static const struct backup_subject {
-		enum backup_problem problem;
-		const char *name;
-	} subjects[] = {{BACKUP_FAILED, "failed"},
-			{BACKUP_OVERDUE, "overdue"},
-			{BACKUP_DAMAGED, "damaged"},
-			{BACKUP_NOT_EXPIRING, "expiry"}};
-	const struct backup_state backup = backup_state_read(cib, time(NULL));
-
-	for (size_t i = 0; i < ARRAY_SIZE(subjects); i++) {
-		AUTO_BUF struct buf text = BUF_INIT;
-
-		if (backup_describe_problem(&backup, subjects[i].problem, &text))
-			observation_add(observation, ALERT_BACKUP, subjects[i].name, "", "%s: %s",
-					BACKUP_NOTICE_SUBJECT, text.data);
+	switch (problem->kind) {
+	case PROBLEM_STALE_STATE:
+	case PROBLEM_NO_DC:
+		return ALERT_UNREADABLE;
+	case PROBLEM_NO_QUORUM:
+		return ALERT_NO_QUORUM;
+	case PROBLEM_NODE_UNCLEAN:
+	case PROBLEM_NODE_LOST:
+		return ALERT_NODE_LOST;
+	case PROBLEM_MAINTENANCE_MODE:
+	case PROBLEM_STOP_ALL_RESOURCES:
+	case PROBLEM_NODE_FENCED: /* its fencing is the event */
+	case PROBLEM_NODE_OFFLINE:
+	case PROBLEM_NODE_SHUTDOWN:
+	case PROBLEM_NODE_STANDBY:
+	case PROBLEM_NODE_MAINTENANCE:
+	case PROBLEM_UNMANAGED:
+		return ALERT_PLANNED;
+	case PROBLEM_GIVEN_WAY:
+		return ALERT_FAILURE;
+	case PROBLEM_NO_FAILOVER:
+	case PROBLEM_FAILOVER_UNKNOWN:
+		return ALERT_NO_FAILOVER;
+	case PROBLEM_CERTIFICATE_EXPIRED:
+		return ALERT_CERTIFICATE_EXPIRED;
+	case PROBLEM_CERTIFICATE_EXPIRING:
+		return ALERT_CERTIFICATE_EXPIRING;
+	case PROBLEM_BACKUP_FAILED:
+	case PROBLEM_BACKUP_OVERDUE:
+	case PROBLEM_BACKUP_DAMAGED:
+	case PROBLEM_BACKUP_NOT_EXPIRING:
+		return ALERT_BACKUP;
+	case PROBLEM_CONFLICTS:
+		return ALERT_REVIEW;
+	case PROBLEM_FAILED: /* an event, unless it still has an effect */
+		return problem->worst_effect > problem->severity ? ALERT_DEGRADED :
+								   ALERT_KIND_COUNT;
+	case PROBLEM_FAILED_EARLIER:
+	case PROBLEM_NO_SERVICE:
+		return ALERT_KIND_COUNT;
+	default:
+		if (problem->severity == SEVERITY_CRITICAL)
+			return ALERT_DOWN;
+		return problem->worst_effect > SEVERITY_NOTE ? ALERT_DEGRADED : ALERT_KIND_COUNT;
 	}
 }
 
-/* An expired certificate also counts as expiring, or the warning would appear to be resolved. */
-static void add_certificate(struct observation *observation, enum certificate_state state,
-			    const char *node)
+static bool is_sighted(const struct observation *observation, enum alert_kind kind,
+		       const char *subject, const char *node)
 {
-	if (state == CERTIFICATE_EXPIRED)
-		observation_add(observation, ALERT_CERTIFICATE_EXPIRED, "", node,
-				"the site's certificate on %s has expired", node);
-	if (state == CERTIFICATE_EXPIRED || state == CERTIFICATE_EXPIRING)
-		observation_add(observation, ALERT_CERTIFICATE_EXPIRING, "", node,
-				"the renewal of the site's certificate on %s is overdue", node);
+	for (size_t i = 0; i < observation->count; i++)
+		if (observation->sightings[i].kind == kind &&
+		    !strcmp(observation->sightings[i].subject, subject) &&
+		    !strcmp(observation->sightings[i].node, node))
+			return true;
+	return false;
 }
 
-static enum cluster_view add_cluster_state(struct observation *observation,
-					   const struct cluster_state *state, const char *node)
+/* Appends the subject that identifies the problem in the stored tables, together with its kind and node. */
+static const char *subject_of(const struct problem *problem, enum alert_kind kind,
+			      struct buf *subject)
 {
-	static const char *const options[] = {"maintenance-mode", "stop-all-resources"};
+	if (kind == ALERT_BACKUP)
+		buf_adds(subject, problem->part);
+	else if (problem->kind == PROBLEM_REAL_SERVER_DOWN ||
+		 problem->kind == PROBLEM_REAL_SERVER_DRAINED)
+		buf_addf(subject, "%s %s", problem->resource, problem->part);
+	else if (*problem->resource)
+		buf_adds(subject, problem->resource);
+	else if (kind == ALERT_DEGRADED)
+		buf_adds(subject, *problem->node ? problem->node : problem->code);
+	else if (kind == ALERT_PLANNED && !*problem->node)
+		buf_adds(subject, "cluster");
+	return buf_text_or_exit(subject);
+}
 
-	if (state->stale_reason || !state->dc) {
-		observation_add(observation, ALERT_UNREADABLE, "", node, "%s: %s", node,
-				state->stale_reason ?: "no DC has been elected");
+static const char *node_of(const struct problem *problem, enum alert_kind kind,
+			   const char *local_node)
+{
+	if (kind <= ALERT_UNREADABLE)
+		return local_node;
+	return kind == ALERT_DOWN || problem->kind == PROBLEM_UNMANAGED ? "" : problem->node;
+}
+
+/* Every text names the cause, because a consequence may be the only news in a message. */
+static void add_problem(struct observation *observation, const struct problem *problem,
+			enum alert_kind kind, const char *local_node)
+{
+	AUTO_BUF struct buf buffer = BUF_INIT, text = BUF_INIT;
+	const char *subject = subject_of(problem, kind, &buffer);
+	const char *node = node_of(problem, kind, local_node);
+
+	if (is_sighted(observation, kind, subject, node))
+		return;
+	if (kind == ALERT_DOWN)
+		buf_addf(&text, "%s is down: ", problem->resource);
+	else if (kind == ALERT_UNREADABLE)
+		buf_addf(&text, "%s: ", node);
+	else if (kind == ALERT_NO_FAILOVER && problem->cause)
+		buf_addf(&text, "no node could take over %s: ", problem->resource);
+	else if (problem->cause)
+		buf_addf(&text, "%s; cause: ", problem->text.data);
+	observation_add(observation, kind, subject, node, "%s%s", text.data,
+			problem_root(problem)->text.data)
+		->is_consequence = problem->cause != NULL;
+}
+
+static enum cluster_view view_of(const struct problem_list *problems)
+{
+	if (problem_find_in_range(problems, PROBLEM_STALE_STATE, PROBLEM_NO_QUORUM, "", NULL))
 		return VIEW_UNRELIABLE;
-	}
-	if (!state->has_quorum) {
-		observation_add(observation, ALERT_NO_QUORUM, "", node, "%s has no quorum", node);
-		return VIEW_UNRELIABLE;
-	}
-	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
-		if (xml_attr_is_true(state->cluster_options, options[i])) {
-			observation_add(observation, ALERT_PLANNED, "cluster", "", "%s is enabled",
-					options[i]);
-			return VIEW_UNMONITORED;
-		}
-	return VIEW_COMPLETE;
+	return problem_find_in_range(problems, PROBLEM_MAINTENANCE_MODE, PROBLEM_STOP_ALL_RESOURCES,
+				     "", NULL) ?
+		       VIEW_UNMONITORED :
+		       VIEW_COMPLETE;
 }
 
-void observation_add_status(struct observation *observation, const struct status_input *input,
-			    const json_t *summary, const char *node)
+/* Of a resource that Pacemaker leaves alone, only that is reported. */
+static bool is_expected(const struct observation *observation, const struct evidence *evidence,
+			const struct problem_list *problems, const struct problem *problem)
 {
-	observation->view = add_cluster_state(observation, input->state, node);
-	for (const struct screen_section *list = screen_sections; list->heading; list++)
-		JSON_EACH(item, json_at(summary, list->json_path)) {
-			AUTO_BUF struct buf text = BUF_INIT;
+	if (problem->place != PLACE_RESOURCE)
+		return false;
+	return observation->view == VIEW_UNMONITORED ||
+	       (problem->kind == PROBLEM_UNMANAGED) !=
+		       is_left_to_administrator(evidence, problems, problem->resource);
+}
 
-			add_item(observation, input, list, item,
-				 screen_item_text(summary, list, item, &text));
-		}
-	add_failures(observation, input);
-	add_fencing_events(observation, input->state);
-	add_backup_problems(observation, input->cib);
-	add_certificate(observation, input->certificate.state, node);
+void observation_add_problems(struct observation *observation, const struct evidence *evidence,
+			      const struct problem_list *problems)
+{
+	observation->view = view_of(problems);
+	PROBLEMS_EACH(problem, problems) {
+		const enum alert_kind kind = alert_kind_of(problem);
+
+		if (kind != ALERT_KIND_COUNT &&
+		    !is_expected(observation, evidence, problems, problem))
+			add_problem(observation, problem, kind, evidence->local_node);
+		/* Otherwise the earlier warning would appear to be resolved. */
+		if (kind == ALERT_CERTIFICATE_EXPIRED)
+			observation_add(observation, ALERT_CERTIFICATE_EXPIRING, "", problem->node,
+					"the renewal of the site's certificate on %s is overdue",
+					problem->node)
+				->is_consequence = true;
+	}
+	XML_EACH(node_state, evidence->cib->status, "node_state")
+		add_failure_events(observation, node_state, problems);
+	add_fencing_events(observation, evidence->state, problems);
 }
 
 void observation_release(struct observation *observation)

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Derives the problems that `quorate alert` reports from the cluster's status. Nothing here runs a program. */
+/* Translates the list of problems, and the traces of short incidents, for `quorate alert`. Nothing here runs a program. */
 #pragma once
 
 #include "base/attr.h"
 #include "cli/alert/incidents.h"
-#include "cli/status/summary.h"
+#include "cli/problems/evidence.h"
+#include "cli/problems/problem.h"
 
 /* Returns the new sighting, which stays valid until the next one is added. */
 struct sighting *observation_add(struct observation *observation, enum alert_kind kind,
@@ -14,9 +15,9 @@ struct sighting *observation_add(struct observation *observation, enum alert_kin
 /* Adds an orderly absence of that node. */
 void observation_add_offline_node(struct observation *observation, const char *node);
 
-/* Sets the view, and adds the problems in the input's summary. `node` is the local one. */
-void observation_add_status(struct observation *observation, const struct status_input *input,
-			    const json_t *summary, const char *node);
+/* Sets the view, and adds the problems and the events in Pacemaker's history. */
+void observation_add_problems(struct observation *observation, const struct evidence *evidence,
+			      const struct problem_list *problems);
 
 /* Adds the failure in a value of CLEARED_FAILURE_ATTRIBUTE (ocf/readiness_client.h), unless that is invalid. */
 void observation_add_cleared_failure(struct observation *observation, const char *value);

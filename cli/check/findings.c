@@ -32,7 +32,7 @@ const char *fix_risk_warning(const struct fix *fix)
 		[FIX_WEAKEN_QUORUM] =
 			"one node has quorum without the other, so only fencing prevents a split brain",
 		[FIX_CONFIRM_FENCED] =
-			"if the node is still running, resources run twice and may corrupt their data",
+			"unless the node is certainly off, resources run twice and may corrupt their data",
 	};
 
 	return warnings[fix->kind];
@@ -45,7 +45,16 @@ void fix_print(const struct fix *fix, struct buf *text)
 		buf_addf(text, "   # warning: removes a protection: %s", fix_risk_warning(fix));
 }
 
-static void fixes_insert_sorted(struct fixes *fixes, enum fix_kind kind, const char *command)
+void fixes_print(const struct fixes *fixes, struct buf *text)
+{
+	for (size_t i = 0; i < fixes->count; i++) {
+		buf_adds(text, "    ");
+		fix_print(&fixes->items[i], text);
+		buf_adds(text, "\n");
+	}
+}
+
+void fixes_add_quoted(struct fixes *fixes, enum fix_kind kind, const char *command)
 {
 	size_t position = 0;
 
@@ -68,13 +77,19 @@ void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...)
 	va_start(arguments, format);
 	shell_vformat(&command, format, arguments);
 	va_end(arguments);
-	fixes_insert_sorted(fixes, kind, buf_text_or_exit(&command));
+	fixes_add_quoted(fixes, kind, buf_text_or_exit(&command));
 }
 
 void fixes_merge(struct fixes *fixes, const struct fixes *more)
 {
 	for (size_t i = 0; i < more->count; i++)
-		fixes_insert_sorted(fixes, more->items[i].kind, more->items[i].command);
+		fixes_add_quoted(fixes, more->items[i].kind, more->items[i].command);
+}
+
+void fixes_keep_protections(struct fixes *fixes)
+{
+	while (fixes->count && fixes->items[fixes->count - 1].kind > FIX_OTHER)
+		free(fixes->items[--fixes->count].command);
 }
 
 void fixes_release(struct fixes *fixes)
@@ -251,7 +266,7 @@ void fixes_add_deletion(struct fixes *fixes, const xmlNode *element)
 	else if (!pair || !format_nvpair_command(element, NULL, &command))
 		shell_format(&command, "cibadmin --delete --xml-text '<%s id=\"%s\"/>'",
 			     (const char *)element->name, id);
-	fixes_insert_sorted(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
+	fixes_add_quoted(fixes, fix_kind_of_deletion(element), buf_text_or_exit(&command));
 }
 
 void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pair,
@@ -264,8 +279,8 @@ void findings_suggest_nvpair_value(struct findings *findings, const xmlNode *pai
 		shell_format(&command,
 			     "cibadmin --modify --xml-text '<nvpair id=\"%s\" value=\"%s\"/>'",
 			     xml_attr_or_empty(pair, "id"), escaped.data);
-	fixes_insert_sorted(last_finding_fixes(findings), fix_kind_of_deletion(pair),
-			    buf_text_or_exit(&command));
+	fixes_add_quoted(last_finding_fixes(findings), fix_kind_of_deletion(pair),
+			 buf_text_or_exit(&command));
 }
 
 void findings_suggest_meta_or_param(struct findings *findings, bool meta, const xmlNode *resource,
@@ -297,7 +312,8 @@ bool prefers_crm_shell(const char *tool)
 
 struct findings *findings_add_blank_item(struct findings *findings)
 {
-	struct finding finding = {findings->current_rule, BUF_INIT, FIXES_INIT, BUF_INIT, 0};
+	struct finding finding = {
+		.rule_name = findings->current_rule, .text = BUF_INIT, .resource_id = BUF_INIT};
 
 	buf_adds(&finding.resource_id, findings->current_resource ?: "");
 	ARRAY_PUSH(findings->items, findings->count, finding);
@@ -335,17 +351,13 @@ void findings_release(struct findings *findings)
 	findings->count = 0;
 }
 
-void findings_print(const struct findings *findings, struct buf *text)
+static void findings_print(const struct findings *findings, struct buf *text)
 {
 	for (size_t i = 0; i < findings->count; i++) {
 		const struct finding *finding = &findings->items[i];
 
 		buf_addf(text, "%s: %s\n", finding->rule_name, finding->text.data);
-		for (size_t k = 0; k < finding->fixes.count; k++) {
-			buf_adds(text, "    ");
-			fix_print(&finding->fixes.items[k], text);
-			buf_adds(text, "\n");
-		}
+		fixes_print(&finding->fixes, text);
 		buf_adds(text, "\n");
 	}
 }
@@ -357,7 +369,7 @@ void findings_print_notes(const char *heading, const struct findings *notes, str
 	findings_print(notes, text);
 }
 
-void findings_print_summary(size_t count, const char *not_examined, struct buf *text)
+static void findings_print_summary(size_t count, const char *not_examined, struct buf *text)
 {
 	if (count || not_examined)
 		buf_addf(text, "%zu finding%s.\n", count, count == 1 ? "" : "s");
@@ -390,25 +402,36 @@ void findings_report_text(const struct findings *findings, const struct record *
 		 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
-static json_t *finding_to_json(const struct finding *finding)
+static json_t *fix_to_json(const struct fix *fix)
 {
-	const char *resource = finding->resource_id.length ? finding->resource_id.data : NULL;
-	json_t *remedy = json_array(), *warnings = json_array();
+	AUTO_BUF struct buf line = BUF_INIT;
 
-	for (size_t i = 0; i < finding->fixes.count; i++) {
-		const struct fix *fix = &finding->fixes.items[i];
-		AUTO_BUF struct buf line = BUF_INIT;
+	fix_print(fix, &line);
+	return json_sanitized_string(line.data);
+}
 
-		fix_print(fix, &line);
-		json_append(remedy, json_sanitized_string(line.data));
-		if (fix_risk_warning(fix))
+json_t *fixes_to_json(const struct fixes *fixes)
+{
+	json_t *commands = json_array();
+
+	for (size_t i = 0; i < fixes->count; i++)
+		json_append(commands, fix_to_json(&fixes->items[i]));
+	return commands;
+}
+
+json_t *finding_to_json(const char *rule, const char *resource, const char *text,
+			const struct fixes *fixes)
+{
+	json_t *warnings = json_array();
+
+	for (size_t i = 0; i < fixes->count; i++)
+		if (fix_risk_warning(&fixes->items[i]))
 			json_append(warnings, json_pack("{s:o, s:s}", "command",
-							json_sanitized_string(line.data), "text",
-							fix_risk_warning(fix)));
-	}
-	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", finding->rule_name, "resource",
-			 json_sanitized_string(resource), "text",
-			 json_sanitized_string(finding->text.data), "remedy", remedy, "warnings",
+							fix_to_json(&fixes->items[i]), "text",
+							fix_risk_warning(&fixes->items[i])));
+	return json_pack("{s:s, s:o*, s:o, s:o, s:o}", "rule", rule, "resource",
+			 json_sanitized_string(*resource ? resource : NULL), "text",
+			 json_sanitized_string(text), "remedy", fixes_to_json(fixes), "warnings",
 			 warnings);
 }
 
@@ -416,8 +439,12 @@ json_t *findings_to_json(const struct findings *findings)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < findings->count; i++)
-		json_append(list, finding_to_json(&findings->items[i]));
+	for (size_t i = 0; i < findings->count; i++) {
+		const struct finding *finding = &findings->items[i];
+
+		json_append(list, finding_to_json(finding->rule_name, finding->resource_id.data,
+						  finding->text.data, &finding->fixes));
+	}
 	return list;
 }
 

@@ -46,6 +46,7 @@ struct fixes {
 #define FIXES_INIT ((struct fixes){.items = NULL})
 
 void fixes_add(struct fixes *fixes, enum fix_kind kind, const char *format, ...) PRINTF_LIKE(3, 4);
+void fixes_add_quoted(struct fixes *fixes, enum fix_kind kind, const char *command);
 void fixes_merge(struct fixes *fixes, const struct fixes *more);
 
 /* Adds the command that deletes a constraint or an <nvpair>. The element may be NULL. */
@@ -60,6 +61,12 @@ const char *fix_risk_warning(const struct fix *fix);
 /* Appends the command, and its warning as a shell comment. */
 void fix_print(const struct fix *fix, struct buf *text);
 
+/* Appends each command as an indented line. */
+void fixes_print(const struct fixes *fixes, struct buf *text);
+
+/* Drops the fixes that delete a constraint or relax a limit. */
+void fixes_keep_protections(struct fixes *fixes);
+
 void fixes_release(struct fixes *fixes);
 
 struct finding {
@@ -68,6 +75,8 @@ struct finding {
 	struct fixes fixes;
 	struct buf resource_id; /* empty unless the finding explains one resource */
 	size_t cause_offset; /* where the text continues after the resource and the prevented action; or 0 */
+	/* Where the cause lies, if that is known. Either may be NULL. The cluster's state owns them. */
+	const char *blamed_resource, *blamed_node;
 };
 
 struct findings {
@@ -116,12 +125,15 @@ void findings_release(struct findings *findings);
 
 #define AUTO_FINDINGS CLEANUP(findings_release)
 
-/* Append each finding with its fixes, and the closing lines. not_examined may be NULL. */
-void findings_print(const struct findings *findings, struct buf *text);
-void findings_print_summary(size_t count, const char *not_examined, struct buf *text);
-
 /* Appends findings that do not affect the exit status, if there are any, under a heading. */
 void findings_print_notes(const char *heading, const struct findings *notes, struct buf *text);
+
+/* Returns a new array of the commands, each with its warning. */
+json_t *fixes_to_json(const struct fixes *fixes);
+
+/* Returns a new object with the members of one finding. The resource may be empty. */
+json_t *finding_to_json(const char *rule, const char *resource, const char *text,
+			const struct fixes *fixes);
 
 /* Returns a new array of the findings. */
 json_t *findings_to_json(const struct findings *findings);

@@ -135,10 +135,8 @@ static void rule_failover_slow(const struct check_input *input, struct findings 
 		"detecting a node failure takes %.1f s (Corosync's token and consensus timeouts), which delays every failover; a token timeout of %lld ms reduces it to %.1f s",
 		(double)timeouts.failure_detection_ms / 1000, recommended.token_ms,
 		(double)recommended.failure_detection_ms / 1000);
-	findings_add_fix(findings, findings->use_crmsh ? SET_TOKEN_CRM_COMMAND
-					   "   # needs ssh as root to the other nodes" :
-							 SET_TOKEN_PCS_COMMAND
-					   "   # needs pcsd on every node");
+	findings_add_fix(findings,
+			 findings->use_crmsh ? SET_TOKEN_CRM_COMMAND : SET_TOKEN_PCS_COMMAND);
 }
 
 const struct check_rule quorum_rules[] = {

@@ -202,3 +202,20 @@ void corosync_load(const struct deadline *deadline, struct record *settings)
 	else
 		(void)corosync_parse_cmap(text.data, settings);
 }
+
+const char *corosync_node_with_address(const struct record *settings, const char *address)
+{
+	for (size_t i = 0; i < settings->count; i++) {
+		const struct record_kv_pair *setting = &settings->entries[i];
+		const char *link = strstr(setting->key, ".ring");
+		char key[64];
+
+		if (!link || !starts_with(setting->key, "nodelist.node.") ||
+		    strcmp(setting->value, address) != 0)
+			continue;
+		(void)snprintf(key, sizeof(key), "%.*s.name", (int)(link - setting->key),
+			       setting->key);
+		return record_get(settings, key);
+	}
+	return NULL;
+}

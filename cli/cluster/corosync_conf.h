@@ -31,6 +31,9 @@ int corosync_parse_cmap(const char *text, struct record *settings);
 /* Returns a numeric setting, or `fallback` if it is missing or invalid. */
 long long corosync_get_number(const struct record *settings, const char *name, long long fallback);
 
+/* Returns the name of the node in the nodelist that has this address on a link, or NULL. */
+const char *corosync_node_with_address(const struct record *settings, const char *address);
+
 /* Return the number of nodes in the nodelist, and their total votes. */
 size_t corosync_node_count(const struct record *settings);
 long long corosync_total_votes(const struct record *settings);
@@ -48,7 +51,7 @@ struct corosync_timeouts corosync_recommended_timeouts(const struct record *sett
 
 #define SET_TOKEN_PCS_COMMAND                                                                       \
 	"pcs cluster config update totem token=1000 token_coefficient=0 consensus= && pcs cluster " \
-	"reload corosync"
+	"reload corosync   # needs pcsd on every node"
 #define SET_TOKEN_CRM_COMMAND                                                                      \
 	"crm corosync set totem.token 1000 && crm corosync set totem.token_coefficient 0 && crm "  \
-	"corosync push && crm corosync reload"
+	"corosync push && crm corosync reload   # needs ssh as root to the other nodes"

@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "cib/program.h"
 #include "cli/legacy_phrases.h"
+#include "command/memory.h"
 #include "ocf/call.h"
 #include "ocf/degraded_code.h"
 
@@ -54,6 +55,11 @@ bool state_fencing_enabled(const struct cluster_state *state)
 {
 	return xml_attr_is_true(state->cluster_options, "stonith-enabled") ||
 	       xml_attr_is_true(state->cluster_options, "fencing-enabled");
+}
+
+bool state_ignores_quorum(const struct cluster_state *state)
+{
+	return xml_attr_equals(state->cluster_options, "no-quorum-policy", "ignore");
 }
 
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name)
@@ -101,6 +107,49 @@ bool resource_is_serving(const struct resource_state *resource)
 	return resource && (resource->promotable ? resource->promoted : resource->running);
 }
 
+bool instance_is_first_with_id(const struct cluster_state *state,
+			       const struct instance_state *instance)
+{
+	const struct instance_state *first =
+		state_find_resource(state, instance->id)->first_instance;
+
+	while (strcmp(first->id, instance->id) != 0)
+		first = first->next;
+	return first == instance;
+}
+
+bool instances_are_disabled(const struct cib *cib, const struct instance_state *first)
+{
+	AUTO_FREE char *id = xstrdup(first->id);
+	const struct cib_primitive *primitive;
+	const char *role = NULL;
+	bool is_configured = false;
+
+	for (const struct instance_state *instance = first; instance; instance = instance->next) {
+		if (strcmp(instance->id, id) != 0 || (instance->orphaned && !instance->node))
+			continue;
+		role = xml_attr_or(instance->element, "target_role", role);
+		is_configured = true;
+	}
+	id[resource_name_length(id)] = '\0';
+	primitive = cib_find_primitive(cib, id);
+	if (!role && primitive)
+		role = cib_meta_attr(cib, primitive, "target-role");
+	return !is_configured || (role && !strcasecmp(role, "Stopped"));
+}
+
+bool resource_is_promotable(const struct cib *cib, const struct resource_state *resource)
+{
+	const struct cib_primitive *primitive = cib_find_primitive(cib, resource->id);
+
+	return resource->promotable || (primitive && primitive->promotable);
+}
+
+bool instance_is_fence_device(const struct instance_state *instance)
+{
+	return starts_with(instance->agent, "stonith:");
+}
+
 bool state_is_running_on(const struct cluster_state *state, const char *id, const char *node)
 {
 	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
@@ -129,12 +178,13 @@ bool resource_is_multiply_active(const struct cluster_state *state, const struct
 	return count > 1 && count > cib_parse_score(limit);
 }
 
-const char *state_failure_op_key(const xmlNode *failure)
+static const char *state_failure_op_key(const xmlNode *failure)
 {
 	return xml_attr_or(failure, "op_key", xml_attr_or_empty(failure, "id"));
 }
 
-size_t failed_resource_id_length(const xmlNode *failure)
+/* The key has the form "db_monitor_10000". */
+static size_t failed_resource_id_length(const xmlNode *failure)
 {
 	const char *key = state_failure_op_key(failure);
 	/* The name of an action may contain an underscore, as in migrate_to. */
@@ -144,6 +194,12 @@ size_t failed_resource_id_length(const xmlNode *failure)
 	for (const char *last; suffixes-- && (last = memrchr(key, '_', length));)
 		length = (size_t)(last - key);
 	return length;
+}
+
+char *failed_resource_id(const xmlNode *failure)
+{
+	return exit_if_alloc_failed(
+		strndup(state_failure_op_key(failure), failed_resource_id_length(failure)));
 }
 
 bool state_failure_is_degraded(const xmlNode *failure)

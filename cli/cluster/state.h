@@ -87,6 +87,21 @@ static inline const struct instance_state *state_first_instance(
 	return resource ? resource->first_instance : NULL;
 }
 
+/*
+ * The instances of an anonymous clone share their id, and are reported together. Returns whether this is the first
+ * instance with its id.
+ */
+bool instance_is_first_with_id(const struct cluster_state *state,
+			       const struct instance_state *instance);
+
+/* Returns whether the instances with this one's id have the target role Stopped, or are stopped orphans. */
+bool instances_are_disabled(const struct cib *cib, const struct instance_state *first);
+
+/* Like resource->promotable, but also true for a bundle's primitive that is promoted nowhere. */
+bool resource_is_promotable(const struct cib *cib, const struct resource_state *resource);
+
+bool instance_is_fence_device(const struct instance_state *instance);
+
 bool state_is_running_on(const struct cluster_state *state, const char *id, const char *node);
 
 /* Returns whether the resource is running and, if it is promotable, promoted. */
@@ -115,6 +130,7 @@ const char *state_node_status(const xmlNode *node);
 bool state_node_is_online(const struct cluster_state *state, const char *name);
 
 bool state_fencing_enabled(const struct cluster_state *state);
+bool state_ignores_quorum(const struct cluster_state *state);
 
 /* Returns a node attribute's value, or NULL. */
 const char *state_node_attr(const struct cluster_state *state, const char *node, const char *name);
@@ -127,9 +143,8 @@ const char *state_resource_node_attr(const struct cluster_state *state, const ch
 const char *state_degraded_with_code(const struct cluster_state *state, const char *node,
 				     const char *resource, const char *code);
 
-/* Return a <failure>'s key ("db_monitor_10000"), and the length of the resource id at its start. */
-const char *state_failure_op_key(const xmlNode *failure);
-size_t failed_resource_id_length(const xmlNode *failure);
+/* Returns the id of a <failure>'s resource as a new string. */
+char *failed_resource_id(const xmlNode *failure);
 
 /* Returns the resource's latest <failure> on that node (NULL: on any node), or NULL. */
 const xmlNode *state_last_failure(const struct cluster_state *state, const char *resource,

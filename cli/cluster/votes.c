@@ -18,12 +18,25 @@ static long long leading_number(const char *text)
 	return number > 0 && number <= UINT32_MAX ? number : 0;
 }
 
+/* The column Qdevice shows whether the device is registered (NR: no), alive (A or NA) and voting (V or NV). */
+static enum device_contact parse_device_column(const char *line)
+{
+	if (strstr(line, " A,V,"))
+		return DEVICE_VOTES;
+	if (strstr(line, " A,NV,"))
+		return DEVICE_WITHHOLDS_VOTE;
+	return strstr(line, " NA,") || strstr(line, " NR ") ? DEVICE_NOT_RUNNING : DEVICE_UNKNOWN;
+}
+
 /* A member's line starts with its ID and its votes. A quorum device has the ID 0. */
 static void add_member(struct votes *votes, const char *line)
 {
 	const char *id = line + strspn(line, " ");
-	const struct member_votes member = {leading_number(id), leading_number(strchr(id, ' '))};
+	const struct member_votes member = {leading_number(id), leading_number(strchr(id, ' ')),
+					    parse_device_column(line)};
 
+	if (starts_with(id, "0 "))
+		votes->device_votes = member.votes;
 	if (!member.id || votes->member_count == ARRAY_SIZE(votes->members))
 		return;
 	votes->members[votes->member_count++] = member;
@@ -79,10 +92,22 @@ struct votes votes_read(const struct deadline *deadline)
 	return votes;
 }
 
+/* Returns the votes that the other members would count. */
+static long long votes_without(const struct votes *votes, const struct member_votes *lost)
+{
+	const long long of_nodes = votes->total - votes->device_votes - lost->votes;
+
+	/* A node that lacks the device's votes does not learn their number. Every algorithm gives at least one. */
+	for (size_t i = 0; i < votes->member_count; i++)
+		if (&votes->members[i] != lost && votes->members[i].device == DEVICE_VOTES)
+			return of_nodes + (votes->device_votes ?: 1);
+	return of_nodes;
+}
+
 bool votes_depend_on_node(const struct votes *votes, long long id)
 {
 	for (size_t i = 0; i < votes->member_count; i++) {
-		const long long remaining = votes->total - votes->members[i].votes;
+		const long long remaining = votes_without(votes, &votes->members[i]);
 		const bool wins_tie = votes->uses_tie_breaker && remaining * 2 == votes->expected &&
 				      id != votes->tie_breaker_id;
 
@@ -90,4 +115,12 @@ bool votes_depend_on_node(const struct votes *votes, long long id)
 			return remaining < votes->quorum && !wins_tie;
 	}
 	return false;
+}
+
+bool votes_are_complete(const struct votes *votes)
+{
+	for (size_t i = 0; i < votes->member_count; i++)
+		if (votes->members[i].device > DEVICE_VOTES)
+			return false;
+	return votes->total >= votes->expected;
 }

@@ -28,6 +28,11 @@ static bool attempt_is_unfencing(const xmlNode *attempt)
 	return xml_attr_equals(attempt, "action", "on");
 }
 
+bool fence_event_is_power_off(const xmlNode *event)
+{
+	return xml_attr_equals(event, "status", "success") && !attempt_is_unfencing(event);
+}
+
 /* Returns milliseconds since the epoch, or 0 if the time is unknown. */
 static long long attempt_completed_at_ms(const xmlNode *attempt)
 {
@@ -237,13 +242,12 @@ void fencing_add_device_errors(struct cluster_state *state, const struct deadlin
 	if (!uses_local_cluster())
 		return;
 	XML_EACH(failure, state_section(state, "failures"), "failure") {
-		AUTO_FREE char *id = xstrdup(state_failure_op_key(failure));
+		AUTO_FREE char *id = failed_resource_id(failure);
 		const struct instance_state *instance;
 
-		id[failed_resource_id_length(failure)] = '\0';
 		id[strcspn(id, ":")] = '\0';
 		instance = state_first_instance(state_find_resource(state, id));
-		if (instance && starts_with(instance->agent, "stonith:"))
+		if (instance && instance_is_fence_device(instance))
 			add_device_error(failure, id, &limit);
 	}
 }

@@ -32,6 +32,9 @@ json_t *fencing_read_failures(const struct cluster_state *state, const struct de
  */
 void fencing_add_device_errors(struct cluster_state *state, const struct deadline *deadline);
 
+/* Returns whether a <fence_event> has powered its target off or rebooted it, or confirms that it is off. */
+bool fence_event_is_power_off(const xmlNode *event);
+
 /* Returns the failure to fence (or to unfence) that node, or NULL. */
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing);
 

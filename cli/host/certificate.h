@@ -5,6 +5,7 @@
 #include "base/buf.h"
 
 #define SITE_CERTIFICATE_PATH "/etc/quorate/site.pem"
+#define ACME_SETTINGS_PATH "/etc/quorate/acme.conf"
 
 enum certificate_state {
 	CERTIFICATE_UNKNOWN, /* there is none, or this user cannot read it */

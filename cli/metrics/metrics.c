@@ -14,11 +14,9 @@
 #include "cib/cib_load.h"
 #include "cib/program.h"
 #include "cli/cluster/backup.h"
-#include "cli/fencing/fencing.h"
-#include "cli/host/certificate.h"
 #include "cli/metrics/samples.h"
+#include "cli/problems/inspection.h"
 #include "cli/subcommands.h"
-#include "cli/takeover/failover.h"
 #include "command/json_members.h"
 
 /* for each source, so that one that hangs does not hide the others */
@@ -27,10 +25,8 @@
 struct metrics_collector {
 	const struct command_line *command_line;
 	json_t *metric_families;
-	struct cib cib;
-	struct cluster_state cluster_state;
-	json_t *daemon_statuses; /* by resource */
-	char local_node[256];
+	struct inspection *inspection;
+	bool has_state; /* a current one, from Pacemaker */
 };
 
 /* Also prints the error. The sample ensures that a missing value cannot be mistaken for a good one. */
@@ -46,43 +42,19 @@ static void metrics_record_query_result(struct metrics_collector *m, const char 
 				   fault->kind ? fault->reason : strerror(-result));
 }
 
-static void metrics_collect_fencing(struct metrics_collector *m)
-{
-	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
-	const char *err = xml_get_attr(state_section(&m->cluster_state, "fence_history"), "status");
-	AUTO_JSON json_t *failures = fencing_read_failures(&m->cluster_state, &deadline);
-	struct fault fault = FAULT_INIT;
-	const int r = err ? fault_set(&fault, FAULT_GENERIC, -EIO, "%s", err) : 0;
-
-	metrics_record_query_result(m, "fencing", "", r, &fault);
-	if (!r)
-		samples_add_fencing(m->metric_families, &m->cluster_state, failures);
-}
-
-static void metrics_collect_cluster(struct metrics_collector *m)
+static void metrics_read_cluster(struct metrics_collector *m)
 {
 	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
 	struct fault fault = FAULT_INIT;
-	/* crm_mon reports any problem other than the CIB's size. */
-	int r = cib_load(NULL, &deadline, &fault, &m->cib, NULL);
+	int r = inspection_begin(m->inspection, &deadline, &fault);
 
-	if (r != -E2BIG) {
-		fault = FAULT_INIT;
-		r = state_read(NULL, &deadline, &fault, &m->cluster_state);
-	}
-	if (!r)
-		state_detect_staleness(&m->cluster_state, &deadline);
-	if (!r && m->cluster_state.stale_reason)
+	if (!r && m->inspection->evidence.state->stale_reason)
 		r = fault_set(&fault, FAULT_TIMEOUT, -ETIMEDOUT, "%s",
-			      m->cluster_state.stale_reason);
+			      m->inspection->evidence.state->stale_reason);
 	metrics_record_query_result(m, "pacemaker", "", r, &fault);
-	if (r) {
-		state_release(&m->cluster_state);
-		return;
-	}
-	local_node_name(&deadline, m->local_node);
-	samples_add_cluster(m->metric_families, &m->cluster_state);
-	metrics_collect_fencing(m);
+	m->has_state = !r;
+	if (!r)
+		local_node_name(&deadline, m->inspection->daemons.local_node);
 }
 
 /* The daemon's status is not used: the administrator may empty the conflict store without its knowledge. */
@@ -118,11 +90,11 @@ static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_
 	metrics_record_query_result(m, daemon_agent_short_name(agent), resource, r, &fault);
 	/* An rsync daemon of an older release may omit its node name. */
 	if (!r && !json_object_get(status, "node"))
-		json_put(status, "node", json_sanitized_string(m->local_node));
-	if (!r) {
+		json_put(status, "node", json_sanitized_string(m->inspection->daemons.local_node));
+	if (!r)
 		samples_add_daemon(m->metric_families, agent, resource, status);
-		json_put(m->daemon_statuses, resource, json_incref(status));
-	}
+	json_put(m->inspection->daemons.by_instance_id, resource,
+		 r ? json_sanitized_string(fault.reason) : json_incref(status));
 	if (agent == DAEMON_RSYNC)
 		metrics_count_rsync_conflicts(m, resource);
 }
@@ -131,44 +103,36 @@ static void metrics_collect_daemon(struct metrics_collector *m, enum agent_with_
 static void metrics_collect_agent(struct metrics_collector *m, enum agent_with_daemon agent)
 {
 	AUTO_DAEMONS struct local_daemons daemons = {NULL, 0};
+	const struct cluster_state *state = m->inspection->evidence.state;
 	const int r = daemon_list_local(agent, &daemons);
 
 	if (r)
 		metrics_record_query_result(m, daemon_agent_short_name(agent), "", r, &FAULT_INIT);
 	for (size_t i = 0; i < daemons.count; i++)
 		metrics_collect_daemon(m, agent, daemons.items[i].resource_name);
-	for (size_t i = 0; i < m->cluster_state.instance_count; i++) {
-		const struct instance_state *instance = &m->cluster_state.instances[i];
+	for (size_t i = 0; m->has_state && i < state->instance_count; i++) {
+		const struct instance_state *instance = &state->instances[i];
 
 		XML_EACH(node, instance->element, "node")
-			if (xml_attr_equals(node, "name", m->local_node) &&
+			if (xml_attr_equals(node, "name", m->inspection->daemons.local_node) &&
 			    daemon_of_instance(instance) == agent &&
 			    !daemon_find(&daemons, instance->id))
 				metrics_collect_daemon(m, agent, instance->id);
 	}
 }
 
-static void metrics_collect_failover(struct metrics_collector *m)
+/* Records a source as down if the list has that problem. Returns whether the source is up. */
+static bool metrics_record_source(struct metrics_collector *m, const char *source,
+				  enum problem_kind kind)
 {
-	const struct deadline deadline = deadline_in(METRICS_SOURCE_TIMEOUT_MS);
-	AUTO_JSON json_t *services = NULL;
 	struct fault fault = FAULT_INIT;
 	int r = 0;
 
-	if (!m->cluster_state.root)
-		return;
-	if (m->cib.root)
-		services = failover_assess_live(&m->cib, &m->cluster_state, m->daemon_statuses,
-						&deadline);
-	else
-		r = fault_set(&fault, FAULT_GENERIC, -EIO, "cannot read the CIB");
-	JSON_EACH(service, services)
-		if (json_is_null(json_object_get(service, "possible")) &&
-		    !json_get_bool(service, "healthy"))
-			r = fault_set(&fault, FAULT_GENERIC, -EIO, "%s",
-				      json_string_or_empty(service, "reason"));
-	metrics_record_query_result(m, "scheduler", "", r, &fault);
-	samples_add_failover(m->metric_families, services);
+	PROBLEMS_EACH(problem, &m->inspection->problems)
+		if (problem->kind == kind)
+			r = fault_set(&fault, FAULT_GENERIC, -EIO, "%s", problem->detail.data);
+	metrics_record_query_result(m, source, "", r, &fault);
+	return !r;
 }
 
 static void metrics_collect_certificate(struct metrics_collector *m)
@@ -186,22 +150,44 @@ static void metrics_collect_certificate(struct metrics_collector *m)
 
 static void metrics_collect_backup(struct metrics_collector *m)
 {
-	struct backup_state backup;
+	const struct problem_list *problems = &m->inspection->problems;
+	const struct backup_state backup = backup_state_read(&m->inspection->cib, time(NULL));
 
-	if (!m->cluster_state.root || !m->cib.root)
-		return;
-	backup = backup_state_read(&m->cib, time(NULL));
 	if (!backup.is_configured)
 		return;
 	exposition_add(
 		m->metric_families, "backup_failed", NULL,
-		backup.has_failed || *backup.damage || *backup.expiry_error,
+		problem_find(problems, PROBLEM_BACKUP_FAILED, "", NULL) ||
+			problem_find_in_range(problems, PROBLEM_BACKUP_DAMAGED,
+					      PROBLEM_BACKUP_NOT_EXPIRING, "", NULL),
 		"Whether the last backup, the check of its repository, or the removal of expired ones has failed.");
-	exposition_add(m->metric_families, "backup_overdue", NULL, backup.is_overdue,
+	exposition_add(m->metric_families, "backup_overdue", NULL,
+		       problem_find(problems, PROBLEM_BACKUP_OVERDUE, "", NULL) != NULL,
 		       "Whether a scheduled backup has not completed in time.");
 	if (backup.completed)
 		exposition_add(m->metric_families, "backup_completed_timestamp_seconds", NULL,
 			       (double)backup.completed, "When the last complete backup ended.");
+}
+
+static void metrics_collect_cluster(struct metrics_collector *m)
+{
+	/* for the fencing history and the scheduler */
+	const struct deadline deadline = deadline_in(2LL * METRICS_SOURCE_TIMEOUT_MS);
+	const struct evidence *evidence = &m->inspection->evidence;
+
+	if (!evidence->state)
+		return;
+	(void)inspection_finish(m->inspection, &deadline, NULL);
+	samples_add_problems(m->metric_families, &m->inspection->problems);
+	if (!m->has_state)
+		return;
+	samples_add_cluster(m->metric_families, evidence->state, &m->inspection->problems);
+	if (metrics_record_source(m, "fencing", PROBLEM_FENCING_HISTORY))
+		samples_add_fencing(m->metric_families, evidence->state,
+				    evidence->fencing_failures);
+	(void)metrics_record_source(m, "scheduler", PROBLEM_FAILOVER_UNKNOWN);
+	samples_add_failover(m->metric_families, evidence->failover);
+	metrics_collect_backup(m);
 }
 
 /*
@@ -246,9 +232,9 @@ static void unlink_output_and_fail_on_oom(int status, void *path)
 
 static int metrics_run(const struct command_line *line)
 {
-	struct metrics_collector m = {.command_line = line,
-				      .metric_families = json_object(),
-				      .daemon_statuses = json_object()};
+	AUTO_INSPECTION struct inspection inspection = INSPECTION_INIT;
+	struct metrics_collector m = {
+		.command_line = line, .metric_families = json_object(), .inspection = &inspection};
 	const char *path = command_option_value(line, "output");
 	AUTO_BUF struct buf text = BUF_INIT;
 	int r;
@@ -256,17 +242,13 @@ static int metrics_run(const struct command_line *line)
 	(void)on_exit(unlink_output_and_fail_on_oom, (void *)path);
 	exposition_add(m.metric_families, "metrics_timestamp_seconds", NULL, (double)time(NULL),
 		       "When these metrics were collected.");
-	metrics_collect_cluster(&m);
+	metrics_read_cluster(&m);
 	for (enum agent_with_daemon agent = DAEMON_MYSQL; agent < DAEMON_NONE; agent++)
 		metrics_collect_agent(&m, agent);
-	metrics_collect_failover(&m);
+	metrics_collect_cluster(&m);
 	metrics_collect_certificate(&m);
-	metrics_collect_backup(&m);
 	exposition_print(m.metric_families, &text);
 	json_decref(m.metric_families);
-	json_decref(m.daemon_statuses);
-	state_release(&m.cluster_state);
-	cib_release(&m.cib);
 	if (!path)
 		return command_print(line, &text);
 	r = metrics_write(path, &text);

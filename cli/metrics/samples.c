@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "base/line.h"
 #include "base/text.h"
 #include "cli/cluster/writers.h"
 #include "cli/fencing/fencing.h"
@@ -66,13 +65,15 @@ struct daemon_sample_context {
 
 /* A lost node keeps its last results and attributes until it is fenced, so they are not reported. */
 static void add_instance_samples(json_t *out, const struct cluster_state *state,
+				 const struct problem_list *problems,
 				 const struct instance_state *instance, const char *node)
 {
 	const char *const *labels = METRIC_LABELS("resource", instance->id, "node", node);
 	const bool present = state_node_is_online(state, node);
-	char degraded[300];
+	const struct problem *degraded =
+		problem_find(problems, PROBLEM_CONFLICTS, instance->id, node) ?:
+			problem_find(problems, PROBLEM_DEGRADED, instance->id, node);
 
-	(void)STR_CONCAT(degraded, state_find_resource(state, instance->id)->id, "-degraded");
 	exposition_add(out, "resource_role",
 		       METRIC_LABELS("resource", instance->id, "node", node, "role",
 				     present && (instance->running || instance->failed) ?
@@ -85,8 +86,9 @@ static void add_instance_samples(json_t *out, const struct cluster_state *state,
 		return;
 	exposition_add(out, "resource_failed", labels, instance->failed,
 		       "Whether the resource has failed on the node.");
-	exposition_add(out, "resource_degraded", labels, !!state_node_attr(state, node, degraded),
-		       "Whether the node attribute RESOURCE-degraded is set.");
+	exposition_add(
+		out, "resource_degraded", labels, degraded && problem_is_unhealthy(degraded),
+		"Whether the resource reports a problem on the node, as in RESOURCE-degraded.");
 }
 
 static bool is_banned_from(const struct cluster_state *state, const char *resource,
@@ -105,7 +107,7 @@ static bool is_fence_device_without_node(const struct cluster_state *state,
 {
 	bool is_allowed_somewhere = false;
 
-	if (!starts_with(resource->first_instance->agent, "stonith:"))
+	if (!instance_is_fence_device(resource->first_instance))
 		return false;
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		if (is_banned_from(state, resource->id, xml_attr_or_empty(node, "name")))
@@ -118,6 +120,7 @@ static bool is_fence_device_without_node(const struct cluster_state *state,
 }
 
 static void add_resource_samples(json_t *out, const struct cluster_state *state,
+				 const struct problem_list *problems,
 				 const struct resource_state *resource)
 {
 	const char *const *labels = METRIC_LABELS("resource", resource->id);
@@ -128,7 +131,8 @@ static void add_resource_samples(json_t *out, const struct cluster_state *state,
 			   strcasecmp(xml_attr_or_empty(instance->element, "target_role"),
 				      "Stopped") != 0;
 		XML_EACH(node, instance->element, "node")
-			add_instance_samples(out, state, instance, xml_attr_or_empty(node, "name"));
+			add_instance_samples(out, state, problems, instance,
+					     xml_attr_or_empty(node, "name"));
 	}
 	exposition_add(out, "resource_enabled", labels,
 		       enabled && !is_fence_device_without_node(state, resource),
@@ -137,7 +141,23 @@ static void add_resource_samples(json_t *out, const struct cluster_state *state,
 		       "Whether the resource runs and, if promotable, is promoted on some node.");
 }
 
-void samples_add_cluster(json_t *out, const struct cluster_state *state)
+void samples_add_problems(json_t *out, const struct problem_list *problems)
+{
+	if (problems->site_state != SITE_UNKNOWN)
+		exposition_add(out, "site_serving", NULL, problems->site_state == SITE_SERVING,
+			       "Whether all enabled services are serving.");
+	PROBLEMS_EACH(problem, problems)
+		exposition_add(out, "problem",
+			       METRIC_LABELS("code", problem->code, "severity",
+					     severity_name(problem->severity), "resource",
+					     problem->resource, "node", problem->node, "cause",
+					     problem->cause ? problem_root(problem)->code : ""),
+			       1,
+			       "A problem that quorate status lists, and the code of its cause.");
+}
+
+void samples_add_cluster(json_t *out, const struct cluster_state *state,
+			 const struct problem_list *problems)
 {
 	exposition_add(out, "cluster_quorate", NULL, state->has_quorum,
 		       "Whether this node's partition has quorum.");
@@ -150,7 +170,7 @@ void samples_add_cluster(json_t *out, const struct cluster_state *state)
 					     state_node_status(node)),
 			       1, "The status of a cluster node.");
 	for (size_t i = 0; i < state->resource_count; i++)
-		add_resource_samples(out, state, &state->resources[i]);
+		add_resource_samples(out, state, problems, &state->resources[i]);
 }
 
 void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures)

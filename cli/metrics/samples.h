@@ -11,6 +11,7 @@
 #include "base/buf.h"
 #include "cli/cluster/state.h"
 #include "cli/daemons.h"
+#include "cli/problems/problem.h"
 
 #define METRIC_LABELS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -24,7 +25,10 @@ void exposition_add(json_t *families, const char *name, const char *const labels
 
 void exposition_print(json_t *families, struct buf *text);
 
-void samples_add_cluster(json_t *out, const struct cluster_state *state);
+void samples_add_problems(json_t *out, const struct problem_list *problems);
+
+void samples_add_cluster(json_t *out, const struct cluster_state *state,
+			 const struct problem_list *problems);
 
 /* Takes the result of fencing_read_failures(). */
 void samples_add_fencing(json_t *out, const struct cluster_state *state, const json_t *failures);

@@ -5,16 +5,28 @@
 #include <string.h>
 
 #include "base/buf.h"
+#include "base/text.h"
 #include "command/json_members.h"
 
 #define SCREEN_COLUMNS 80
 #define STATUS_NAME_START_COL 12 /* column of a resource's name */
 #define STATUS_TEXT_START_COL 28 /* column of its text */
 
+#define SCREEN_LINES 24
+#define REPEATED_WORDS_MAX 6 /* a longer text is printed only once */
+
 struct status_screen {
 	struct buf *output;
-	bool use_colours;
+	struct buf stated; /* the texts so far, not wrapped */
+	bool use_colours, is_compact;
 	const char *pending_heading; /* of the lines that follow; printed once */
+};
+
+/* A list in the summary. Each of its items is one row. */
+struct screen_section {
+	const char *heading, *json_path, *name_json_key;
+	void (*print_item)(const json_t *item, struct buf *text);
+	const char *text_json_key; /* without a function, the member to print */
 };
 
 /* The command that ends the report of a write conflict counts as one word, so that it can be copied. */
@@ -250,7 +262,7 @@ static void print_failure(const json_t *item, struct buf *text)
 		 json_string_or_empty(item, "node"), json_string_or_empty(item, "reason"));
 }
 
-const struct screen_section screen_sections[] = {
+static const struct screen_section screen_sections[] = {
 	{"Nodes", "nodes", "name", .text_json_key = "state"},
 	{"Fencing", "fencing.devices", "resource", .print_item = print_other_resource},
 	{"Addresses", "addresses", "resource", .print_item = print_vip_resource},
@@ -261,25 +273,142 @@ const struct screen_section screen_sections[] = {
 	{"Failover", "failover", "resource", .print_item = print_failover},
 	{"Failures", "failures", "resource", .print_item = print_failure},
 	{"Notices", "notices", "subject", .text_json_key = "text"},
-	{.heading = NULL},
 };
 
-const char *screen_item_text(const json_t *summary, const struct screen_section *list,
-			     const json_t *item, struct buf *text)
+/* Returns whether the sentence is long, and was stated before. Otherwise it counts as stated from now on. */
+static bool is_repetition(struct status_screen *screen, const char *sentence)
 {
-	const json_t *conditions = json_object_get(item, "conditions");
-	AUTO_JSON json_t *sorted = with_sorted_nodes(item);
+	size_t words = 1;
 
+	for (const char *space = sentence; (space = strchr(space, ' ')); space++)
+		words++;
+	if (words <= REPEATED_WORDS_MAX)
+		return false;
+	if (strstr(screen->stated.data, sentence))
+		return true;
+	buf_addf(&screen->stated, "%s\n", sentence);
+	return false;
+}
+
+/*
+ * Removes from the item what the text above it has stated. The reason of a failover is shared through its row instead. A
+ * compact table also omits the details of the consequences.
+ */
+static void omit_repetitions(struct status_screen *screen, json_t *item)
+{
+	static const char *const keys[] = {"reason", "text"};
+	json_t *conditions = json_object_get(item, "conditions");
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys) && !json_object_get(item, "candidates"); i++)
+		if (is_repetition(screen, json_string_or_empty(item, keys[i])))
+			json_put(item, keys[i], json_string("see above"));
+	JSON_EACH(service, screen->is_compact ? json_object_get(item, "services") : NULL)
+		(void)json_array_clear(json_object_get(service, "dead"));
+	if (screen->is_compact && json_object_get(item, "candidates") &&
+	    !json_get_bool(item, "healthy"))
+		json_put(item, "reason", json_string("see above"));
+	for (size_t i = json_array_size(conditions); i--;)
+		if (is_repetition(screen, json_string_value(json_array_get(conditions, i))))
+			(void)json_array_remove(conditions, i);
+}
+
+/* A compact table shows those that fit on the row's line, and the progress of a copy. */
+static void print_conditions(const struct status_screen *screen, const json_t *conditions,
+			     struct buf *text)
+{
+	size_t count = 0;
+
+	JSON_EACH(item, conditions) {
+		const char *condition = json_string_value(item);
+		const size_t end =
+			STATUS_TEXT_START_COL + text->length + strlen(condition) + strlen(" ()");
+
+		if (!screen->is_compact || end <= SCREEN_COLUMNS ||
+		    starts_with(condition, "copy: "))
+			buf_addf(text, "%s%s", count++ ? "; " : " (", condition);
+	}
+	buf_adds(text, count ? ")" : "");
+}
+
+/* Returns the text that follows an item's name as a new string, not yet wrapped. */
+static json_t *item_text(struct status_screen *screen, const json_t *summary,
+			 const struct screen_section *list, const json_t *original)
+{
+	AUTO_JSON json_t *item = with_sorted_nodes(original);
+	AUTO_BUF struct buf text = BUF_INIT;
+
+	omit_repetitions(screen, item);
 	if (list->print_item)
-		list->print_item(sorted, text);
+		list->print_item(item, &text);
 	else
-		buf_adds(text, json_string_or_empty(item, list->text_json_key));
+		buf_adds(&text, json_string_or_empty(item, list->text_json_key));
 	if (!strcmp(list->json_path, "nodes") &&
 	    json_member_equals(item, "name", json_string_or_empty(summary, "dc")))
-		buf_adds(text, ", DC");
-	json_join(conditions, " (", "; ", text);
-	buf_adds(text, json_array_size(conditions) ? ")" : "");
-	return text->data;
+		buf_adds(&text, ", DC");
+	print_conditions(screen, json_object_get(item, "conditions"), &text);
+	return exit_if_alloc_failed(json_string_nocheck(buf_text_or_exit(&text)));
+}
+
+/* In a compact table, the failures or notices that are problems share one row, because the text above lists them. */
+static void print_rows(struct status_screen *screen, const json_t *summary,
+		       const struct screen_section *list)
+{
+	const bool folds_problems = screen->is_compact &&
+				    word_is_in(list->json_path, "failures notices");
+	const json_t *items = json_at(summary, list->json_path);
+	AUTO_JSON json_t *folded = json_object();
+	AUTO_BUF struct buf names = BUF_INIT;
+
+	JSON_EACH(item, folds_problems ? items : NULL) {
+		const char *name = json_string_or_empty(item, list->name_json_key);
+
+		if (!json_get_bool(item, "healthy") && json_add_to_set(folded, name))
+			buf_addf(&names, "%s%s", names.length ? " " : "", name);
+	}
+	if (names.length)
+		print_status_row(screen, names.data, "see above", true);
+	JSON_EACH(item, items) {
+		const bool healthy = json_get_bool(item, "healthy");
+		AUTO_JSON json_t *text = NULL;
+
+		if (folds_problems && !healthy)
+			continue;
+		text = item_text(screen, summary, list, item);
+		print_status_row(screen, json_string_or_empty(item, list->name_json_key),
+				 json_string_value(text), !healthy);
+	}
+}
+
+/* Services that cannot fail over for the same reason share a row. In a compact table, all with the same text do. */
+static void print_failover_rows(struct status_screen *screen, const json_t *summary,
+				const struct screen_section *list)
+{
+	AUTO_JSON json_t *services_by_text = json_object(), *printed = json_object();
+	AUTO_JSON json_t *texts = json_array();
+	const json_t *services = json_at(summary, list->json_path);
+
+	JSON_EACH(service, services) {
+		json_t *text = item_text(screen, summary, list, service);
+		const char *key = json_string_value(text);
+
+		json_append(texts, text);
+		json_put(services_by_text, key,
+			 json_integer(json_get_integer(services_by_text, key) + 1));
+	}
+	for (size_t i = 0; i < json_array_size(services); i++) {
+		const json_t *service = json_array_get(services, i);
+		const char *text = json_string_value(json_array_get(texts, i));
+		const long long count = json_get_integer(services_by_text, text);
+		const bool healthy = json_get_bool(service, "healthy");
+		char name[32];
+
+		(void)snprintf(name, sizeof(name), "%lld services", count);
+		if (count == 1 || (healthy && !screen->is_compact))
+			print_status_row(screen, json_string_or_empty(service, "resource"), text,
+					 !healthy);
+		else if (json_add_to_set(printed, text))
+			print_status_row(screen, name, text, !healthy);
+	}
 }
 
 /* All services of a node share its fencing, so it is mentioned once. */
@@ -295,34 +424,62 @@ static void print_unverified_fencing(struct status_screen *screen, const json_t 
 	}
 }
 
-void screen_print(const json_t *summary, bool use_colours, struct buf *text)
+static void print_table(struct status_screen *screen, const json_t *summary)
 {
 	const bool quorum = json_get_bool(summary, "quorum");
-	struct status_screen screen = {text, use_colours, "Quorum"};
 
-	print_status_row(&screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"),
+	screen->pending_heading = "Quorum";
+	print_status_row(screen, quorum ? "yes" : "no", json_string_or_empty(summary, "time"),
 			 !quorum);
-	for (const struct screen_section *list = screen_sections; list->heading; list++) {
+	for (size_t i = 0; i < ARRAY_SIZE(screen_sections); i++) {
+		const struct screen_section *list = &screen_sections[i];
 		const json_t *items = json_at(summary, list->json_path);
 		const bool fencing = !strcmp(list->heading, "Fencing");
 
-		screen.pending_heading = list->heading;
+		screen->pending_heading = list->heading;
 		if (fencing && !json_is_true(json_at(summary, "fencing.enabled")))
-			print_status_row(&screen, "off", "", true);
+			print_status_row(screen, "off", "", true);
 		else if (fencing && !json_array_size(items))
-			print_status_row(&screen, "on", "without a device", true);
-		JSON_EACH(item, items) {
-			AUTO_BUF struct buf row = BUF_INIT;
-
-			print_status_row(&screen, json_string_or_empty(item, list->name_json_key),
-					 screen_item_text(summary, list, item, &row),
-					 !json_get_bool(item, "healthy"));
-			/* A command is not wrapped, so that it can be copied. */
-			JSON_EACH(command, json_object_get(item, "remedy"))
-				buf_addf(text, "%*s%s\n", STATUS_TEXT_START_COL, "",
-					 json_string_value(command));
+			print_status_row(screen, "on", "without a device", true);
+		if (strcmp(list->json_path, "failover") != 0) {
+			print_rows(screen, summary, list);
+			continue;
 		}
-		if (!strcmp(list->json_path, "failover"))
-			print_unverified_fencing(&screen, items);
+		print_failover_rows(screen, summary, list);
+		print_unverified_fencing(screen, items);
 	}
+}
+
+/* Counts the lines that a terminal shows. */
+static size_t count_screen_lines(const char *text)
+{
+	size_t count = 0;
+
+	for (const char *end; (end = strchr(text, '\n')); text = end + 1)
+		count += end == text ? 1 :
+				       (size_t)(end - text + SCREEN_COLUMNS - 1) / SCREEN_COLUMNS;
+	return count;
+}
+
+static void append_table(struct status_screen screen, const json_t *summary, const char *above)
+{
+	screen.stated = BUF_INIT;
+	buf_adds(&screen.stated, above);
+	print_table(&screen, summary);
+	buf_release(&screen.stated);
+}
+
+void screen_print(const json_t *summary, bool use_colours, bool is_incident, struct buf *text)
+{
+	AUTO_FREE char *above = xstrdup(text->data);
+	AUTO_BUF struct buf full = BUF_INIT;
+
+	if (is_incident)
+		append_table((struct status_screen){.output = &full}, summary, above);
+	append_table((struct status_screen){.output = text,
+					    .use_colours = use_colours,
+					    .is_compact = count_screen_lines(above) +
+								  count_screen_lines(full.data) >
+							  SCREEN_LINES},
+		     summary, above);
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* `quorate status`: the cluster on one screen. */
 
-#include "cli/status/status.h"
-
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,19 +8,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/fault.h"
-#include "cib/cib_load.h"
-#include "cli/check/findings.h"
-#include "cli/daemons.h"
-#include "cli/fencing/fencing.h"
+#include "cli/problems/inspection.h"
+#include "cli/problems/text.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
+#include "cli/status/summary.h"
 #include "cli/subcommands.h"
-#include "cli/takeover/failover.h"
 #include "command/json_members.h"
 
-#define STATUS_TIMEOUT_MS 30000
 #define NAGIOS_TIMEOUT_S 40 /* also limits the queries of daemons, which have their own timeouts */
 #define WATCH_INTERVAL_MS 2000
 
@@ -41,77 +35,47 @@ static int status_fail_nagios(const char *reason)
 	return status_write_nagios(nagios_print_error(reason, &text), &text);
 }
 
-static int status_fail(const struct command_line *line, const char *reason)
+static int status_print(const struct command_line *line, const struct evidence *evidence,
+			const struct problem_list *problems)
 {
-	if (command_has_option(line, "nagios"))
-		return status_fail_nagios(reason);
-	return fail_cluster_unreadable("quorate status", reason);
-}
-
-static int status_print(const struct status_input *input, void *data)
-{
-	const struct command_line *line = *(const struct command_line **)data;
 	const bool json = command_has_option(line, "json");
 	const bool colours = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
+	AUTO_JSON json_t *summary = summary_make(evidence, problems);
 	AUTO_BUF struct buf text = BUF_INIT;
-	AUTO_JSON json_t *summary = summary_make(input);
 
-	if (command_has_option(line, "nagios"))
-		return status_write_nagios(nagios_print(input, summary, &text), &text);
-	if (json)
+	if (json) {
 		json_dump_and_free(json_incref(summary), JSON_INDENT(2), &text);
-	else
-		screen_print(summary, colours, &text);
+	} else {
+		const bool has_problem = problems_print(problems, &text);
+
+		screen_print(summary, colours, has_problem, &text);
+	}
 	if (buf_error(&text))
-		return status_fail(line, strerror(ENOMEM));
+		return fail_cluster_unreadable("quorate status", strerror(ENOMEM));
 	(void)fprintf(stdout, "%s%s",
 		      command_has_option(line, "watch") && !json ? "\033[H\033[J" : "", text.data);
 	if (fflush(stdout) || ferror(stdout))
-		return status_fail(line, "cannot write to standard output");
-	return json_get_bool(summary, "healthy") ? CLI_EXIT_OK : CLI_EXIT_PROBLEM;
-}
-
-int status_query(status_consumer *consume, void *data, struct fault *fault)
-{
-	const struct deadline deadline = deadline_in(STATUS_TIMEOUT_MS);
-	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
-	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_JSON json_t *statuses = json_object();
-	struct daemon_statuses daemons = {.by_instance_id = statuses};
-	AUTO_JSON json_t *fencing = NULL, *failover = NULL;
-	int r = cib_load(NULL, &deadline, fault, &cib, NULL);
-
-	if (!r)
-		r = state_read(NULL, &deadline, fault, &state);
-	if (r && !fault->kind)
-		return fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
-	if (r) {
-		fault_prepend(fault, "cannot determine the state of the cluster: ");
-		return r;
-	}
-	state_detect_staleness(&state, &deadline);
-	fencing_add_device_errors(&state, &deadline);
-	fencing = fencing_read_failures(&state, &deadline);
-	for (size_t i = 0; i < state.resource_count; i++)
-		daemon_statuses_query(&daemons, &state.resources[i], &deadline);
-	failover = failover_assess_live(&cib, &state, statuses, &deadline);
-	return consume(&(const struct status_input){.state = &state,
-						    .cib = &cib,
-						    .daemon_statuses = statuses,
-						    .fencing_failures = fencing,
-						    .use_crmsh = prefers_crm_shell(NULL),
-						    .failover = failover,
-						    .certificate = certificate_read_validity(
-							    SITE_CERTIFICATE_PATH)},
-		       data);
+		return fail_cluster_unreadable("quorate status", "cannot write to standard output");
+	return problem_list_is_healthy(problems) ? CLI_EXIT_OK : CLI_EXIT_PROBLEM;
 }
 
 static int status_query_and_print(const struct command_line *line)
 {
+	AUTO_INSPECTION struct inspection inspection = INSPECTION_INIT;
+	AUTO_BUF struct buf text = BUF_INIT;
 	struct fault fault = FAULT_INIT;
-	const int r = status_query(status_print, &line, &fault);
+	const int r = inspection_run(&inspection, POLLED_INSPECTION_TIMEOUT_MS, &fault);
 
-	return r < 0 ? status_fail(line, fault.reason) : r;
+	if (command_has_option(line, "nagios"))
+		return r ? status_fail_nagios(fault.reason) :
+			   status_write_nagios(nagios_print(&inspection.evidence,
+							    &inspection.problems, &text),
+					       &text);
+	if (!r)
+		return status_print(line, &inspection.evidence, &inspection.problems);
+	problems_print_unreadable(r, fault.reason, &text);
+	(void)fputs(text.data, stderr);
+	return CLI_EXIT_CLUSTER_UNREADABLE;
 }
 
 static void on_nagios_timeout(int number)
@@ -159,7 +123,7 @@ int status_usage_error(const struct command_line *line, char **argv, const char 
 
 const struct command status_command = {
 	.name = "status",
-	.summary = "show nodes, addresses, load balancers, replication and failures",
+	.summary = "show whether the site is serving, its problems, and all resources",
 	.help_details = "Exit status with --nagios: 0 healthy, 1 degraded or in maintenance,\n"
 			"2 a service is down, 3 unknown.",
 	.options = COMMAND_OPTIONS(COMMAND_JSON_OPTION, COMMAND_WATCH_OPTION,

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state of a cluster as `quorate status --json` prints it, built from crm_mon's output and the status
- * of the local daemons. Nothing here runs a program.
+ * The state of a cluster as `quorate status --json` prints it. Whatever it marks as unhealthy is in the list of
+ * problems. Nothing here runs a program.
  *
  *	healthy      true if nothing is wrong
+ *	diagnosis    see problems/text.h
  *	quorum       boolean; dc: a node or null; time: crm_mon's timestamp
  *	nodes        name, state (see state_node_status()), conditions, healthy
  *	fencing      enabled, devices: resource, agent, node; failures: see fencing/fencing.h
@@ -25,23 +26,8 @@
  */
 #pragma once
 
-#include <jansson.h>
-
-#include "cli/cluster/state.h"
-#include "cli/host/certificate.h"
-
-/* The space distinguishes it from a resource or node. */
-#define CERTIFICATE_NOTICE_SUBJECT "TLS certificate"
-
-struct status_input {
-	const struct cluster_state *state;
-	const struct cib *cib;
-	const json_t *daemon_statuses;	/* by_instance_id of struct daemon_statuses */
-	json_t *fencing_failures;	/* the result of fencing_read_failures(), or NULL */
-	bool use_crmsh;			/* suggest crm commands instead of pcs commands */
-	json_t *failover;		/* the result of failover_assess(), or NULL */
-	struct certificate certificate; /* of the site, on this node */
-};
+#include "cli/problems/evidence.h"
+#include "cli/problems/problem.h"
 
 /* Returns a new reference. */
-json_t *summary_make(const struct status_input *input);
+json_t *summary_make(const struct evidence *evidence, const struct problem_list *problems);

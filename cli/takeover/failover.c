@@ -16,10 +16,9 @@
 
 /*
  * Monitoring polls this. The nodes that serve something share the simulations, but each gets at least one.
- * docs/command.md states both numbers.
+ * docs/command.md states the number.
  */
 #define SIMULATIONS_MAX 12
-#define SIMULATED_PRIMITIVES_MAX 500
 
 struct assessment {
 	const struct failover_input *input;
@@ -78,7 +77,7 @@ static const char *only_serving_node(const struct assessment *assessment, const 
 
 static void describe_quorum_obstacle(const struct failover_input *input, struct buf *reason)
 {
-	if (xml_attr_equals(input->state->cluster_options, "no-quorum-policy", "ignore"))
+	if (state_ignores_quorum(input->state))
 		return;
 	XML_EACH(node, state_section(input->state, "nodes"), "node")
 		if (votes_depend_on_node(&input->votes,
@@ -234,6 +233,13 @@ static void result_apply_quorum(const struct assessment *assessment, json_t *res
 	candidates = assessment->has_all_votes ? json_incref(candidates) : json_array();
 	result_set_impossible(result, !assessment->has_all_votes, obstacle);
 	json_put(result, "candidates", candidates);
+	json_put(result, "obstacle", json_string("quorum"));
+}
+
+static void result_set_unfenceable(json_t *result, const char *reason)
+{
+	result_set_impossible(result, true, reason);
+	json_put(result, "obstacle", json_string("fencing"));
 }
 
 static void result_set_unknown(json_t *result, const struct fault *fault)
@@ -314,7 +320,7 @@ static void add_takeover_result(struct assessment *assessment, const struct node
 	else if (!is_placed)
 		result_set_impossible(result, true, reasons.data);
 	else if (loss->fencing == FENCING_IMPOSSIBLE)
-		result_set_impossible(result, true, loss->fencing_problem.data);
+		result_set_unfenceable(result, loss->fencing_problem.data);
 	else
 		result_apply_quorum(assessment, result);
 }
@@ -401,7 +407,7 @@ static bool can_be_assessed(const struct cluster_state *state)
 	const xmlNode *options = state->cluster_options;
 
 	return state->dc && !state->stale_reason &&
-	       (state->has_quorum || xml_attr_equals(options, "no-quorum-policy", "ignore")) &&
+	       (state->has_quorum || state_ignores_quorum(state)) &&
 	       !xml_attr_is_true(options, "maintenance-mode");
 }
 
@@ -413,8 +419,7 @@ json_t *failover_assess(const struct failover_input *input)
 					.serving_nodes = serving_nodes,
 					.results = results,
 					.quorum_obstacle = BUF_INIT,
-					.has_all_votes = input->votes.total >=
-							 input->votes.expected};
+					.has_all_votes = votes_are_complete(&input->votes)};
 	json_t *list = json_array();
 
 	if (!can_be_assessed(input->state))
@@ -431,16 +436,17 @@ json_t *failover_assess(const struct failover_input *input)
 }
 
 json_t *failover_assess_live(struct cib *cib, struct cluster_state *state,
-			     const json_t *daemon_statuses, const struct deadline *deadline)
+			     const json_t *daemon_statuses, const struct votes *votes,
+			     const struct deadline *deadline)
 {
 	struct failover_input input = {.cib = cib,
 				       .state = state,
 				       .daemon_statuses = daemon_statuses,
+				       .votes = *votes,
 				       .deadline = deadline};
 
 	if (!can_be_assessed(state))
 		return json_array();
-	input.votes = votes_read(deadline);
 	skip_probes_if_too_many(cib);
 	/* If the scheduler fails, it also fails in the assessment, which reports that. */
 	if (cib->primitive_count <= SIMULATED_PRIMITIVES_MAX)

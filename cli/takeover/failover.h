@@ -14,6 +14,7 @@
  *	intended    false if the configuration provides no other node, as for a pinned resource, or no spare
  *	            vote; null if unknown
  *	reason      why it would not survive, or why that is unknown; otherwise null
+ *	obstacle    "quorum" or "fencing" if that is the reason; otherwise absent
  *	healthy     false if a failover is intended but impossible, or the simulation has failed
  *
  * Standby, maintenance and the bans of crm_resource are temporary, and do not change what is intended.
@@ -24,6 +25,9 @@
 
 #include "cli/cluster/state.h"
 #include "cli/cluster/votes.h"
+
+/* Monitoring does not run the scheduler for a larger cluster. docs/command.md states the number. */
+#define SIMULATED_PRIMITIVES_MAX 500
 
 struct failover_input {
 	const struct cib *cib;
@@ -40,8 +44,9 @@ struct failover_input {
 json_t *failover_assess(const struct failover_input *input);
 
 /*
- * The same for the running cluster, whose votes it reads. It adds the pending starts to the state, and may disable
+ * The same for the running cluster. It adds the pending starts to the state, and may disable
  * probes in this copy of the CIB.
  */
 json_t *failover_assess_live(struct cib *cib, struct cluster_state *state,
-			     const json_t *daemon_statuses, const struct deadline *deadline);
+			     const json_t *daemon_statuses, const struct votes *votes,
+			     const struct deadline *deadline);

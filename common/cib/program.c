@@ -58,7 +58,7 @@ static int explain_connection_error(int exit_status, struct fault *fault)
 		return 0;
 	return fault_set(
 		fault, FAULT_GENERIC, -ENOTCONN,
-		"Pacemaker is not running on this node, or is still starting; start it with 'pcs cluster start' or 'crm cluster start', or run this command on another node");
+		"Pacemaker is not running on this node, or is still starting; start it with 'systemctl start pacemaker', or run this command on another node");
 }
 
 /* Some distributions omit sbin from an ordinary user's PATH. */

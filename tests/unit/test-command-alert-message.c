@@ -12,9 +12,17 @@
 #include "base/fault.h"
 #include "cli/alert/message.h"
 #include "cli/alert/sightings.h"
-#include "cli/cluster/backup.h"
+#include "cli/problems/find.h"
 #include "command/json_members.h"
 #include "planted.h"
+
+static void observe(struct observation *observation, const struct evidence *evidence)
+{
+	AUTO_PROBLEM_LIST struct problem_list problems = PROBLEM_LIST_INIT;
+
+	problems_find(evidence, &problems);
+	observation_add_problems(observation, evidence, &problems);
+}
 
 /* Appends "KIND:SUBJECT@NODE " for each problem of the healthy cluster with that change. */
 static void list_sightings(const struct planted *planted, struct buf *list)
@@ -24,8 +32,8 @@ static void list_sightings(const struct planted *planted, struct buf *list)
 	CLEANUP(observation_release) struct observation observation = {.sightings = NULL};
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_JSON json_t *statuses = NULL, *summary = NULL;
-	struct status_input input = {.state = &state, .cib = &cib};
+	AUTO_JSON json_t *statuses = NULL;
+	struct evidence input = {.state = &state, .cib = &cib, .local_node = "n1"};
 
 	planted_read("status.xml", is_of_daemon ? NULL : planted, &monitor);
 	planted_read("sound.xml", NULL, &configuration);
@@ -34,8 +42,7 @@ static void list_sightings(const struct planted *planted, struct buf *list)
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &statuses), 0);
 	input.daemon_statuses = statuses;
-	summary = summary_make(&input);
-	observation_add_status(&observation, &input, summary, "n1");
+	observe(&observation, &input);
 	for (size_t i = 0; i < observation.count; i++)
 		buf_addf(list, "%s%s:%s@%s", i ? " " : "",
 			 alert_kind_name(observation.sightings[i].kind),
@@ -55,7 +62,7 @@ static void test_status_yields_problems(void **state)
 	AUTO_BUF struct buf list = BUF_INIT;
 
 	list_sightings(NULL, &list);
-	assert_string_equal(list.data, "degraded:web@");
+	assert_string_equal(list.data, "degraded:web 10.0.0.22:80@");
 	assert_true(planted_each("alerts", expect_sightings) >= 8);
 }
 
@@ -65,17 +72,13 @@ static void test_each_backup_problem_is_seen_separately(void **state)
 	const struct cluster_state cluster = {.dc = "n1", .has_quorum = true};
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_BUF struct buf configuration = BUF_INIT;
-	AUTO_JSON json_t *summary = json_pack("{s:[{s:s, s:s, s:b}]}", "notices", "subject",
-					      BACKUP_NOTICE_SUBJECT, "text", "overdue", "healthy",
-					      false);
 
 	planted_read("sound.xml", NULL, &configuration);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	cib_set_option(&cib, "quorate-backup-expiry-error", "forbidden");
 	cib_set_option(&cib, "quorate-backup-failed", "1700000000");
 	cib_set_option(&cib, "quorate-backup-damage", "a pack is missing");
-	observation_add_status(&observation, &(struct status_input){.state = &cluster, .cib = &cib},
-			       summary, "n1");
+	observe(&observation, &(struct evidence){.state = &cluster, .cib = &cib});
 	assert_int_equal(observation.count, 3);
 	for (size_t i = 0; i < observation.count; i++)
 		assert_int_equal(observation.sightings[i].kind, ALERT_BACKUP);

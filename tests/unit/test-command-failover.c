@@ -16,6 +16,7 @@
 #include "cli/daemons.h"
 #include "cli/fencing/devices.h"
 #include "cli/metrics/samples.h"
+#include "cli/problems/find.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
 #include "cli/status/summary.h"
@@ -32,16 +33,21 @@
 	"\nTotal votes:      " #total "\nQuorum:           " #quorum                               \
 	"  \nFlags:            Quorate " flags " \n\n    Nodeid      Votes Name\n" members
 #define TWO_MEMBERS "         1          1 192.0.2.1 (local)\n         2          1 192.0.2.2\n"
+#define WITH_DEVICE(first, second, votes)                                                          \
+	"   1   1   " first " 192.0.2.1 (local)\n   2   1   " second " 192.0.2.2\n   0   " #votes  \
+	"   Qdevice\n"
 
 struct scene {
 	struct cib cib;
 	struct cluster_state state;
 	json_t *failover, *summary;
-	struct status_input status;
+	struct evidence status;
+	struct problem_list problems;
 };
 
 static void scene_release(struct scene *scene)
 {
+	problem_list_release(&scene->problems);
 	json_decref(scene->summary);
 	json_decref(scene->failover);
 	state_release(&scene->state);
@@ -64,22 +70,38 @@ static void assess(struct scene *scene, const struct planted *planted, struct fa
 	input.state = &scene->state;
 	input.deadline = input.deadline ?: &deadline;
 	scene->failover = failover_assess(&input);
-	scene->status = (struct status_input){
+	scene->status = (struct evidence){
 		.state = &scene->state, .cib = &scene->cib, .failover = scene->failover};
-	scene->summary = summary_make(&scene->status);
+	scene->problems = PROBLEM_LIST_INIT;
+	problems_find(&scene->status, &scene->problems);
+	scene->summary = summary_make(&scene->status, &scene->problems);
+}
+
+/* Appends the text of one service's row in the table, unwrapped. */
+static const char *failover_row(const json_t *service, struct buf *row)
+{
+	AUTO_JSON json_t *summary = json_pack("{s:[o]}", "failover", json_deep_copy(service));
+	AUTO_BUF struct buf screen = BUF_INIT;
+	char *rest;
+
+	json_put(json_array_get(json_object_get(summary, "failover"), 0), "unverified",
+		 json_null());
+	screen_print(summary, false, false, &screen);
+	rest = strstr(screen.data, "Failover") + strlen("Failover");
+	(void)strtok_r(rest, " ", &rest);
+	for (const char *word; (word = strtok_r(NULL, " \n", &rest));)
+		buf_addf(row, "%s%s", row->length ? " " : "", word);
+	return row->data;
 }
 
 static void expect_row(const struct scene *scene, const char *id, bool healthy, const char *text)
 {
-	const struct screen_section *section = screen_sections;
 	AUTO_BUF struct buf row = BUF_INIT;
 
-	while (strcmp(section->json_path, "failover") != 0)
-		section++;
 	JSON_EACH(item, json_object_get(scene->summary, "failover")) {
 		if (!json_member_equals(item, "resource", id))
 			continue;
-		assert_string_equal(screen_item_text(scene->summary, section, item, &row), text);
+		assert_string_equal(failover_row(item, &row), text);
 		assert_int_equal(json_get_bool(item, "healthy"), healthy);
 		assert_int_equal(json_get_bool(scene->summary, "healthy"), healthy);
 		return;
@@ -212,8 +234,9 @@ static void test_loss_of_quorum_reaches_nagios_and_the_metrics(void **state)
 	       (struct failover_input){.votes = votes_parse(VOTES(3, 2, 2, "", TWO_MEMBERS))});
 	expect_row(&scene, "www", false,
 		   "no node could take over: the cluster would lose quorum without n1 or n2");
-	assert_int_equal(nagios_print(&scene.status, scene.summary, &line), NAGIOS_WARNING);
-	assert_non_null(strstr(line.data, "WARNING - db: no node could take over"));
+	assert_int_equal(nagios_print(&scene.status, &scene.problems, &line), NAGIOS_WARNING);
+	assert_non_null(
+		strstr(line.data, "WARNING - The site is serving. no node could take over db"));
 	assert_non_null(strstr(line.data, " resources_serving=5;"));
 	assert_non_null(strstr(line.data, " failovers_impossible=5;"));
 	samples_add_failover(families, scene.failover);
@@ -254,9 +277,11 @@ static void test_quorum_after_the_loss_of_a_node(void **state)
 		{VOTES(2, 2, 2, "", TWO_MEMBERS), true, true},
 		{VOTES(2, 2, 1, "2Node WaitForAll", TWO_MEMBERS), false, false},
 		{VOTES(2, 2, 2, "AutoTieBreaker", TWO_MEMBERS), true, false},
-		{VOTES(3, 3, 2, "Qdevice", TWO_MEMBERS "   0   1   Qdevice\n"), false, false},
-		{VOTES(3, 2, 2, "Qdevice", TWO_MEMBERS "   0   0   Qdevice (votes 1)\n"), true,
-		 true},
+		{VOTES(3, 3, 2, "Qdevice", WITH_DEVICE("A,V,NMW", "A,V,NMW", 1)), false, false},
+		{VOTES(3, 2, 2, "Qdevice", WITH_DEVICE("A,NV,NMW", "A,NV,NMW", 0)), true, true},
+		{VOTES(3, 3, 2, "Qdevice", WITH_DEVICE("A,V,NMW", "NR", 1)), true, false},
+		{VOTES(3, 3, 2, "Qdevice", WITH_DEVICE("A,V,NMW", "A,NV,NMW", 1)), true, false},
+		{VOTES(3, 2, 2, "Qdevice", WITH_DEVICE("NA,NV,NMW", "A,V,NMW", 0)), false, true},
 		{VOTES(3, 3, 2, "", "   1   1 a\n   2   2 b\n"), false, true},
 	};
 
@@ -278,7 +303,7 @@ static void test_login_from_the_lost_node_does_not_verify_fencing(void **state)
 			    "fencing of n1 is not verified: fence is monitored only on n1");
 	assert_true(json_is_null(json_at(scene.failover, "[resource=db].unverified")));
 	assert_true(json_get_bool(scene.summary, "healthy"));
-	screen_print(scene.summary, false, &screen);
+	screen_print(scene.summary, false, false, &screen);
 	assert_non_null(strstr(screen.data, "fencing of n1 is not verified"));
 }
 

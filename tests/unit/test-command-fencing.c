@@ -19,10 +19,10 @@
 #include "cli/fencing/fencing.h"
 #include "cli/metrics/samples.h"
 #include "cli/status/screen.h"
-#include "cli/status/summary.h"
 #include "cli/timeline/render.h"
-#include "cli/why/diagnosis.h"
+#include "cli/explain/diagnosis.h"
 #include "command/json_members.h"
+#include "diagnosed.h"
 #include "planted.h"
 #include "text/json.h"
 
@@ -186,10 +186,10 @@ static void test_status_metrics_and_why_commands_show_failed_fencing(void **stat
 
 	planted_read("sound.xml", NULL, &xml);
 	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &cib), 0);
-	summary = summary_make(&(const struct status_input){
+	summary = summarize_evidence(&(const struct evidence){
 		.state = &stage.state, .cib = &cib, .fencing_failures = stage.failures});
 	assert_true(json_equal(json_at(summary, "fencing.failures"), stage.failures));
-	screen_print(summary, true, &screen);
+	screen_print(summary, true, false, &screen);
 	expect(screen.data, "\033[31mn3              fencing (reboot) failed");
 
 	samples_add_fencing(out, &stage.state, stage.failures);
@@ -200,10 +200,7 @@ static void test_status_metrics_and_why_commands_show_failed_fencing(void **stat
 	       "fencing_error{node=\"n3\",device=\"fence_digitalocean\",error=\"" REJECTED);
 
 	findings_add(&findings, "n3 is unclean");
-	append_fencing_advice(&(const struct cluster_snapshot){.cib = &cib,
-							       .state = stage.state,
-							       .fencing_failures = stage.failures},
-			      "n3", &findings);
+	append_fencing_advice(&cib, &stage.state, stage.failures, "n3", &findings);
 	expect(findings.items[0].text.data, REJECTED);
 	fixes = &findings.items[0].fixes;
 	expect(fixes->items[fixes->count - 2].command, "stonith_admin --reboot n3");
@@ -217,14 +214,12 @@ static void test_explains_that_partition_without_quorum_does_not_fence(void **st
 	AUTO_BUF struct buf xml = BUF_INIT;
 	AUTO_FINDINGS struct findings findings = FINDINGS_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
-	const struct cluster_snapshot evidence = {
-		.cib = &cib, .state = stage.state, .fencing_failures = stage.failures};
 
 	planted_read("sound.xml", NULL, &xml);
 	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &cib), 0);
 	xml_set_attr(xmlDocGetRootElement(cib.document), "have-quorum", "0");
 	findings_add(&findings, "n3 is unclean");
-	append_fencing_advice(&evidence, "n3", &findings);
+	append_fencing_advice(&cib, &stage.state, stage.failures, "n3", &findings);
 	expect(findings.items[0].text.data, "does not have quorum");
 	for (size_t i = 0; i < findings.items[0].fixes.count; i++) {
 		assert_null(strstr(findings.items[0].fixes.items[i].command, "--reboot"));

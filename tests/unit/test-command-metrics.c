@@ -12,6 +12,7 @@
 #include <cmocka.h>
 
 #include "cli/metrics/samples.h"
+#include "cli/problems/find.h"
 #include "text/json.h"
 
 #define PRIMARY                                                                                    \
@@ -141,6 +142,7 @@ static void test_stale_daemon_reports_are_not_exported_as_healthy(void **state)
 static void expect_cluster(const char *dc, const char *const expected[])
 {
 	AUTO_JSON json_t *out = json_object();
+	AUTO_PROBLEM_LIST struct problem_list problems = PROBLEM_LIST_INIT;
 	AUTO_CLUSTER_STATE struct cluster_state cluster = CLUSTER_STATE_INIT;
 	AUTO_BUF struct buf xml = BUF_INIT;
 
@@ -155,7 +157,8 @@ static void expect_cluster(const char *dc, const char *const expected[])
 		"<node_attributes><node name='b'><attribute name='r-degraded' value='x'/></node></node_attributes></r>",
 		dc);
 	assert_int_equal(state_parse(xml.data, xml.length, NULL, &cluster), 0);
-	samples_add_cluster(out, &cluster);
+	problems_find(&(const struct evidence){.cib = &CIB_INIT, .state = &cluster}, &problems);
+	samples_add_cluster(out, &cluster, &problems);
 	expect_output(out, expected);
 }
 

@@ -17,8 +17,8 @@
 #include "cli/fencing/fencing.h"
 #include "cli/status/nagios.h"
 #include "cli/status/screen.h"
-#include "cli/status/summary.h"
 #include "command/json_members.h"
+#include "diagnosed.h"
 #include "planted.h"
 #include "text/json.h"
 
@@ -40,10 +40,10 @@ static json_t *summarize(const struct planted *planted)
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
 	assert_int_equal(json_parse(daemons.data, daemons.length, NULL, &json), 0);
 	fencing = fencing_failures_to_json(&state, &EVENTS_INIT);
-	summary = summary_make(&(const struct status_input){.state = &state,
-							    .cib = &cib,
-							    .daemon_statuses = json,
-							    .fencing_failures = fencing});
+	summary = summarize_evidence(&(const struct evidence){.state = &state,
+							      .cib = &cib,
+							      .daemon_statuses = json,
+							      .fencing_failures = fencing});
 	assert_non_null(summary);
 	return summary;
 }
@@ -54,7 +54,7 @@ static void test_prints_status_of_healthy_cluster(void **state)
 	AUTO_BUF struct buf screen = BUF_INIT, expected = BUF_INIT;
 
 	planted_read("status.screen", NULL, &expected);
-	screen_print(summary, false, &screen);
+	screen_print(summary, false, false, &screen);
 	assert_string_equal(screen.data, expected.data);
 	assert_true(json_is_true(json_object_get(summary, "well")));
 }
@@ -64,7 +64,7 @@ static void test_status_lines_fit_80_columns(void **state)
 	AUTO_JSON json_t *summary = summarize(NULL);
 	AUTO_BUF struct buf screen = BUF_INIT;
 
-	screen_print(summary, false, &screen);
+	screen_print(summary, false, false, &screen);
 	for (const char *line = screen.data; *line; line += strcspn(line, "\n") + 1)
 		assert_true(strcspn(line, "\n") <= 80);
 }
@@ -74,7 +74,7 @@ static void expect(const struct planted *planted)
 	AUTO_JSON json_t *summary = summarize(planted);
 	AUTO_BUF struct buf screen = BUF_INIT;
 
-	screen_print(summary, true, &screen);
+	screen_print(summary, true, false, &screen);
 	if (!strstr(screen.data, planted->text.data))
 		fail_msg("there is no '%s' in\n%s", planted->text.data, screen.data);
 	assert_int_equal(json_is_true(json_object_get(summary, "well")),
@@ -120,10 +120,10 @@ static void test_failing_track_check_is_noted_but_healthy(void **unused)
 	assert_true(replace(&monitor, "master-web\" value=\"5", "ok\" value=\"0"));
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
-	summary = summary_make(&(const struct status_input){.state = &state, .cib = &cib});
+	summary = summarize_evidence(&(const struct evidence){.state = &state, .cib = &cib});
 	assert_true(json_equal(json_at(summary, "others[0].conditions"), expected));
 	assert_true(json_is_true(json_at(summary, "healthy")));
-	screen_print(summary, false, &screen);
+	screen_print(summary, false, false, &screen);
 	assert_non_null(strstr(screen.data, "check fails on n3"));
 }
 
@@ -162,7 +162,8 @@ static void test_degraded_result_is_listed_only_while_it_lasts(void **unused)
 			rows[i].call, rows[i].interval, rows[i].code, rows[i].time);
 		assert_int_equal(state_parse(monitor, strlen(monitor), NULL, &state), 0);
 		assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-		summary = summary_make(&(const struct status_input){.state = &state, .cib = &cib});
+		summary =
+			summarize_evidence(&(const struct evidence){.state = &state, .cib = &cib});
 		assert_int_equal(json_array_size(json_object_get(summary, "failures")),
 				 rows[i].listed);
 	}
@@ -180,8 +181,8 @@ static void test_lag_attribute_is_ignored_without_a_source(void **unused)
 		assert_true(has_source ||
 			    replace(&monitor, "\"1\" online=\"true", "\"1\" online=\"false"));
 		assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
-		summary = summary_make(
-			&(const struct status_input){.state = &state, .cib = &CIB_INIT});
+		summary = summarize_evidence(
+			&(const struct evidence){.state = &state, .cib = &CIB_INIT});
 		assert_int_equal(json_is_integer(json_at(summary, "directories[0].copies[0].lag")),
 				 has_source);
 	}
@@ -204,9 +205,11 @@ static bool print_dual_primary_status(const char *agent, const char *daemon, str
 	assert_true(replace(&configuration, "quorate\" type=\"vip", agent));
 	assert_int_equal(state_parse(monitor.data, monitor.length, NULL, &state), 0);
 	assert_int_equal(cib_parse(configuration.data, configuration.length, NULL, &cib), 0);
-	summary = summary_make(&(const struct status_input){
-		.state = &state, .cib = &cib, .daemon_statuses = daemons});
-	screen_print(summary, false, screen);
+	summary = summarize_evidence(
+		&(const struct evidence){.state = &state, .cib = &cib, .daemon_statuses = daemons});
+	JSON_EACH(command, json_at(summary, "notices[0].remedy"))
+		buf_addf(screen, " %s\n", json_string_value(command));
+	screen_print(summary, false, false, screen);
 	return json_is_true(json_at(summary, "healthy"));
 }
 
@@ -248,21 +251,21 @@ static const struct nagios_case {
 	{DB_IP "\"Started\"", DB_IP "\"Stopped\" target_role=\"Stopped\"", 0, "disabled=1;"},
 	{"stonith-enabled=\"true", "stonith-enabled=\"false", 0, "fencing is off"},
 	{"\"3\" online=\"true\" standby=\"false", "\"3\" online=\"true\" standby=\"true", 1,
-	 "WARNING - n3: standby. |"},
-	{"\"3\" online=\"true", "\"3\" online=\"false", 1, "n3: offline"},
+	 "WARNING - The site is serving. n3 is in standby. |"},
+	{"\"3\" online=\"true", "\"3\" online=\"false", 1, "n3 was lost"},
 	{"maintenance-mode=\"false", "maintenance-mode=\"true", 1, "maintenance-mode"},
-	{"hetzner\" role=\"Started", "hetzner\" role=\"Stopped", 1, "- fence: "},
+	{"hetzner\" role=\"Started", "hetzner\" role=\"Stopped", 1, "fence is not running"},
 	{"\"master-db\" value=\"", "\"db-degraded\" value=\"a|b&#10;c", 1, "a/b c"},
 	{"alive\", \"reason\": \"it", "dead\", \"reason\": \"it", 1, "10.0.0.22:80 is down"},
 	{"connection\"", "\", \"manual\": \"maint\"", 1, "10.0.0.22:80 is drained"},
-	{"\"in_sync\": true", "\"in_sync\": false", 1, "- db: "},
+	{"\"in_sync\": true", "\"in_sync\": false", 1, "db on n1 is not in sync"},
 	{"resources>", "other>", 1, "no service is configured"},
-	{"with_quorum=\"true", "with_quorum=\"false", 2, "CRITICAL - cluster: no quorum"},
+	{"with_quorum=\"true", "with_quorum=\"false", 2, "another node. n1 has no quorum"},
 	{DB_IP "\"Started\"", DB_IP "\"Stopped\"", 2, "resources_down=1;"},
 	{"\"master-db\" value=\"10", "\"db-ip-degraded\" value=\"the address is withheld: lag", 2,
-	 "(withheld on n2). db-ip: monitor on n2: the address is withheld: lag"},
-	{"\"2\" online=\"true", "\"2\" online=\"false", 2, "CRITICAL - db-ip: "},
-	{"mysql\" role=\"Promoted", "mysql\" role=\"Unpromoted", 2, "db: no primary"},
+	 "db-ip is started on n2, but its address is withheld: lag"},
+	{"\"2\" online=\"true", "\"2\" online=\"false", 2, "are down. "},
+	{"mysql\" role=\"Promoted", "mysql\" role=\"Unpromoted", 2, "db is not promoted"},
 	{"\"lag\": null", "\"stale\": true", 2, "not responding on n2"},
 	{"\"lag\": null", "\"problem\": \"cannot commit: full\"", 2, "n2: cannot commit"},
 	{"\"lag\": null", "\"problem\": \"other words\", \"problem_code\": \"storage\"", 2,
@@ -301,18 +304,20 @@ static void expect_nagios(const struct nagios_case *c, enum certificate_state ce
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *json = NULL;
-	AUTO_JSON json_t *summary = NULL;
-	struct status_input input = {
-		.state = &state, .cib = &cib, .certificate = {certificate, 1700000000}};
+	AUTO_PROBLEM_LIST struct problem_list problems = PROBLEM_LIST_INIT;
+	struct evidence input = {.state = &state,
+				 .cib = &cib,
+				 .local_node = "n1",
+				 .certificate = {certificate, 1700000000}};
 
 	load_cluster(c->from, c->to, &state, &cib, &json);
 	state.stale_reason = c->from ? NULL : "Corosync hangs";
 	input.daemon_statuses = json;
-	summary = summary_make(&input);
+	problems_find(&input, &problems);
 	if (certificate != CERTIFICATE_UNKNOWN)
-		assert_int_equal(json_get_bool(summary, "healthy"),
+		assert_int_equal(problem_list_is_healthy(&problems),
 				 certificate != CERTIFICATE_EXPIRED);
-	if ((int)nagios_print(&input, summary, &line) != c->status || !strstr(line.data, c->text))
+	if ((int)nagios_print(&input, &problems, &line) != c->status || !strstr(line.data, c->text))
 		fail_msg("expected %d and '%s': %s", c->status, c->text, line.data);
 	assert_ptr_equal(strchr(line.data, '\n'), line.data + line.length - 1);
 	assert_ptr_equal(strchr(line.data, '|'), strstr(line.data, "| readable="));
@@ -343,8 +348,8 @@ static void expect_backup_status(const char *const properties[], const char *pro
 	AUTO_CLUSTER_STATE struct cluster_state state = CLUSTER_STATE_INIT;
 	AUTO_CIB struct cib cib = CIB_INIT;
 	AUTO_JSON json_t *json = NULL;
-	AUTO_JSON json_t *summary = NULL;
-	struct status_input input = {.state = &state, .cib = &cib};
+	AUTO_PROBLEM_LIST struct problem_list problems = PROBLEM_LIST_INIT;
+	struct evidence input = {.state = &state, .cib = &cib};
 
 	load_cluster(NULL, NULL, &state, &cib, &json);
 	for (; *properties; properties += 2) {
@@ -354,9 +359,9 @@ static void expect_backup_status(const char *const properties[], const char *pro
 		cib_set_option(&cib, name.data, properties[1]);
 	}
 	input.daemon_statuses = json;
-	summary = summary_make(&input);
-	assert_int_equal(json_get_bool(summary, "healthy"), !problem);
-	if (nagios_print(&input, summary, &line) != (problem ? NAGIOS_WARNING : NAGIOS_OK) ||
+	problems_find(&input, &problems);
+	assert_int_equal(problem_list_is_healthy(&problems), !problem);
+	if (nagios_print(&input, &problems, &line) != (problem ? NAGIOS_WARNING : NAGIOS_OK) ||
 	    !strstr(line.data, problem ?: "OK"))
 		fail_msg("expected '%s': %s", problem ?: "OK", line.data);
 }

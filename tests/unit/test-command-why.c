@@ -16,10 +16,9 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
-#include "cli/daemons.h"
-#include "cli/why/why.h"
+#include "cli/explain/diagnosis.h"
+#include "cli/explain/explanation.h"
 #include "planted.h"
-#include "text/json.h"
 
 #define TIME_MS 600000
 
@@ -28,11 +27,14 @@ static int run(const struct planted *planted, const char *name, struct fault *fa
 {
 	const struct deadline deadline = deadline_in(TIME_MS);
 	AUTO_CIB struct cib cib = CIB_INIT;
+	CLEANUP(cluster_snapshot_release)
+	struct cluster_snapshot snapshot = {.cib = &cib, .deadline = &deadline};
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	planted_read("sound.xml", planted, &text);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	return explain_resources(&cib, name, NULL, &deadline, fault, explanation);
+	assert_int_equal(cluster_snapshot_read(&snapshot, NULL), 0);
+	return explain_resources(&snapshot, name, fault, explanation);
 }
 
 static void test_healthy_cluster_has_no_findings(void **state)
@@ -46,23 +48,6 @@ static void test_healthy_cluster_has_no_findings(void **state)
 		explanation.resource_status_text.data,
 		"fence is running on n1.\ndb is promoted on n2.\nwww is promoted on n1.\n"
 		"web is promoted on n1.\ndb-ip is running on n2.\nweb-ip is running on n1.\n");
-}
-
-static void test_unready_node_is_noted_but_no_finding(void **state)
-{
-	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
-	AUTO_BUF struct buf from = BUF_INIT, to = BUF_INIT;
-
-	buf_adds(&from, "<nvpair id=\"status-2-db\"");
-	buf_addf(&to, "<nvpair id='a' name='web-ip-unready' value='unable: no carrier'/>%s",
-		 from.data);
-	assert_int_equal(run(&(const struct planted){.from = {from}, .to = {to}, .changes = 1},
-			     NULL, NULL, &explanation),
-			 0);
-	assert_int_equal(explanation.findings.count, 0);
-	assert_int_equal(explanation.unready_notes.count, 1);
-	assert_string_equal(explanation.unready_notes.items[0].text.data,
-			    "web-ip is not ready on n2: unable: no carrier");
 }
 
 static void test_why_command_rejects_unknown_resource(void **state)
@@ -159,50 +144,14 @@ static void test_explains_why_running_resource_moved(void **state)
 	assert_int_equal(planted_each("moves", expect_of_move), 17);
 }
 
-/* The subject is the resource, and the changes apply to the daemons' reports. */
-static void expect_of_daemon(const struct planted *planted)
-{
-	const struct deadline deadline = deadline_in(TIME_MS);
-	struct daemon_statuses daemons = {.local_node = "elsewhere"};
-	CLEANUP(explanation_release) struct explanation explanation = EXPLANATION_INIT;
-	AUTO_BUF struct buf text = BUF_INIT, reports = BUF_INIT;
-	const struct findings *findings = &explanation.findings;
-	AUTO_CIB struct cib cib = CIB_INIT;
-	AUTO_JSON json_t *statuses = NULL;
-
-	planted_read("sound.xml", NULL, &text);
-	planted_read("status.json", planted, &reports);
-	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
-	assert_int_equal(json_parse(reports.data, reports.length, NULL, &statuses), 0);
-	daemons.by_instance_id = statuses;
-	assert_int_equal(explain_resources(&cib, planted->subject, &daemons, &deadline, NULL,
-					   &explanation),
-			 0);
-	assert_int_equal(findings->count, strcmp(planted->rule, "none") != 0);
-	if (!findings->count) {
-		assert_non_null(strstr(explanation.resource_status_text.data, planted->text.data));
-		return;
-	}
-	assert_string_equal(findings->items[0].text.data, planted->text.data);
-	assert_string_equal(findings->items[0].rule_name, planted->rule);
-	planted_expect_remedy(planted, &findings->items[0].fixes);
-}
-
-static void test_why_command_reports_daemon_problems(void **state)
-{
-	assert_true(planted_each("daemons", expect_of_daemon) >= 6);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_healthy_cluster_has_no_findings),
-		cmocka_unit_test(test_unready_node_is_noted_but_no_finding),
 		cmocka_unit_test(test_why_command_rejects_unknown_resource),
 		cmocka_unit_test(test_explains_state_of_clone_instances),
 		cmocka_unit_test(test_explains_why_resource_is_inactive),
 		cmocka_unit_test(test_explains_why_running_resource_moved),
-		cmocka_unit_test(test_why_command_reports_daemon_problems),
 	};
 
 	/* Findings give local times. */

@@ -15,7 +15,7 @@ description: [Fails with the problems that this node still sees after the timeou
 options:
   require:
     description:
-      - C(healthy) requires a clean quorate status and quorate check, and that all copies are in sync.
+      - C(healthy) requires a clean quorate check, and that no problem of quorate status blocks maintenance.
       - C(serving) requires only that every service runs.
       - C(takeover) requires only that other nodes could take over the services of this one.
     type: str
@@ -29,36 +29,47 @@ options:
 CLOCK_SECONDS = 60
 # An expired certificate makes no step unsafe, and site.yml renews or reports it only in a healthy cluster.
 CERTIFICATE_RULE = "certificate-expired"
-# The same holds for a failed backup, whose settings site.yml corrects.
-TOLERATED_NOTICES = {"TLS certificate", "site backup"}
 
 
 def run(*command: str) -> "subprocess.CompletedProcess[str]":
     return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding="utf-8", errors="replace")
 
 
-def unsynchronized(status: Dict[str, Any]) -> List[str]:
-    """Returns the copies that are still catching up, which `quorate status` only shows."""
+def obstacles_in_earlier_release(status: Dict[str, Any]) -> List[str]:
+    """Releases up to 0.4.0 list no problems. These rules stand in for them during a rolling upgrade."""
+    sections = [value for value in status.values() if isinstance(value, list)] + [status["fencing"]["devices"]]
+    unhealthy = [item for section in sections for item in section if not item["well"]]
+    blocking = [item for item in unhealthy if item.get("subject") not in ("TLS certificate", "site backup")
+                and not (item.get("reason") or "").startswith("local files were saved as conflicts")]
+    if blocking or not status["quorum"] or not (status["well"] or unhealthy):
+        return ["quorate status reports a problem", run("quorate", "status").stdout, run("quorate", "why").stdout]
     return [f"{resource['resource']} on {copy['node']} is not in sync"
             for section, copies in (("databases", "replicas"), ("trees", "copies"))
             for resource in status[section] for copy in resource.get(copies) or [] if copy["in_sync"] is False]
 
 
-def has_only_tolerated_problems(status: Dict[str, Any]) -> bool:
-    sections = [value for value in status.values() if isinstance(value, list)] + [status["fencing"]["devices"]]
-    unhealthy = [item.get("subject") for section in sections for item in section if not item["well"]]
-    return bool(status["quorum"] and unhealthy) and TOLERATED_NOTICES.issuperset(unhealthy)
+def obstacles(diagnosis: Dict[str, Any]) -> List[str]:
+    """Returns the verdict, and the cause and remedy of each problem that blocks maintenance; or nothing."""
+    causes = []
+    for problem in diagnosis["problems"]:
+        if problem["cause"] is None:
+            cause = problem  # its consequences follow it
+        if problem["blocks_maintenance"] and cause not in causes:
+            causes.append(cause)
+    texts = ["\n    ".join([f"{cause['code']}: {cause['text']}"] + cause["remedy"]) for cause in causes]
+    return [diagnosis["verdict"]] + texts if texts else []
 
 
 def status_problems() -> List[str]:
     idle = run("crm_resource", "--wait", "--timeout", "10s")
-    status = run("quorate", "status", "--json")
-    tolerable = status.returncode == 1 and has_only_tolerated_problems(json.loads(status.stdout))
-    if status.returncode != 0 and not tolerable:
-        return ["quorate status reports a problem", status.stderr + run("quorate", "status").stdout, run("quorate", "why").stdout]
-    if idle.returncode != 0:
+    result = run("quorate", "status", "--json")
+    if result.returncode not in (0, 1):
+        return [result.stderr.strip() or "quorate status failed"]
+    status = json.loads(result.stdout)
+    found = obstacles(status["diagnosis"]) if "diagnosis" in status else obstacles_in_earlier_release(status)
+    if not found and idle.returncode != 0:
         return ["Pacemaker has pending actions", idle.stdout + idle.stderr]
-    return unsynchronized(json.loads(status.stdout))
+    return found
 
 
 def is_withheld(resource: Dict[str, Any]) -> bool:

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cli/why/diagnosis.h"
+#include "cli/explain/diagnosis.h"
 #include "ocf/exit.h"
 #include "ocf/readiness_report.h"
 

@@ -33,13 +33,13 @@ struct cluster_snapshot {
 
 /*
  * Fills in the rest of the snapshot. The caller must set `cib` and `deadline`, and may set
- * `schedule`. Returns 0, or -errno with the fault set. Call cluster_snapshot_release() in either case.
+ * `state` and `schedule`. Returns 0, or -errno with the fault set. Call cluster_snapshot_release() in either case.
  */
 int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault);
 void cluster_snapshot_release(struct cluster_snapshot *snapshot);
 
 /* Returns whether the partition needs quorum to start and to fence, and does not have it. */
-bool snapshot_lacks_quorum(const struct cluster_snapshot *snapshot);
+bool partition_lacks_quorum(const struct cib *cib, const struct cluster_state *state);
 
 /* Returns the name of the node whose status contains the element. */
 const char *history_node_name(const xmlNode *element);
@@ -66,6 +66,7 @@ struct inactive_reason {
 	struct buf text;
 	struct fixes fixes;
 	const char *excluded_node;
+	const char *blamed_resource;	 /* with excluded_node, see struct finding */
 	const xmlNode *blocking_setting; /* the CIB element that the fix removes, or NULL */
 };
 
@@ -105,6 +106,9 @@ struct diagnosis diagnosis_prepare(const struct cluster_snapshot *snapshot,
 struct findings *diagnosis_begin_prevented(
 	const struct diagnosis *diagnosis); /* returns its findings */
 
+/* Records in the last finding where its cause lies. */
+void diagnosis_blame(const struct diagnosis *diagnosis, const char *resource, const char *node);
+
 /* Applies if simulations find configuration elements without which the resource would start. */
 bool diagnose_by_simulation(const struct diagnosis *diagnosis);
 
@@ -115,8 +119,12 @@ void print_cib_after_fix(const struct diagnosis *diagnosis, struct buf *text);
 void append_published_reasons(const struct diagnosis *diagnosis, const char *suffix,
 			      struct buf *reasons);
 
-/* Suggests the status command of the resource's agent, if it has one. Returns whether it does. */
-bool suggest_status_command(const struct diagnosis *diagnosis);
+/* Adds the status command of the resource's agent, if it has one. Returns whether it does. The node may be empty. */
+bool fixes_add_status_command(struct fixes *fixes, const struct resource_state *resource,
+			      const char *node);
+
+/* Adds the command that starts the cluster on a node. It needs neither pcsd nor ssh. */
+void fixes_add_node_start(struct fixes *fixes, const char *node);
 
 /* Adds the command that clears a resource's failure. `option` is "cleanup", or "refresh" for a probe. */
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource);
@@ -131,7 +139,8 @@ void diagnose_first_cause(const struct diagnosis *diagnosis);
 void simulate_suggested_fix(const struct diagnosis *diagnosis);
 
 /* Adds to the last finding why the node has not been fenced, and what to do about it. */
-void append_fencing_advice(const struct cluster_snapshot *snapshot, const char *node,
+void append_fencing_advice(const struct cib *cib, const struct cluster_state *state,
+			   const json_t *fencing_failures, const char *node,
 			   struct findings *findings);
 
 bool diagnose_failed_or_unclean(const struct diagnosis *diagnosis);
@@ -161,7 +170,10 @@ void append_awaited_actions(const struct diagnosis *diagnosis);
 bool node_is_excluded(const struct diagnosis *diagnosis, const xmlNode *node,
 		      struct inactive_reason *reason);
 
-/* Appends to the last finding why individual nodes are excluded, if any are. */
+/*
+ * Appends to the last finding why individual nodes are excluded, if any are. While one of them is only temporarily
+ * unavailable, the finding suggests deleting no constraint.
+ */
 void append_excluded_nodes(const struct diagnosis *diagnosis);
 
 /*

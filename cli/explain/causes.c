@@ -11,43 +11,44 @@
 #include "base/deadline.h"
 #include "base/fault.h"
 #include "base/text.h"
+#include "cli/fencing/devices.h"
 #include "cli/fencing/fencing.h"
-#include "cli/why/diagnosis.h"
+#include "cli/explain/diagnosis.h"
 #include "command/json_members.h"
 #include "command/memory.h"
 
 #define FIX_SIMULATIONS_MAX 8
 
-/* Reports the devices whose own operations have failed. */
-static void append_failed_fence_devices(const struct cluster_snapshot *snapshot,
-					struct findings *findings)
+/* Reports the devices for that node whose own operations have failed. */
+static void append_failed_fence_devices(const struct cib *cib, const struct cluster_state *state,
+					const char *node, struct findings *findings)
 {
-	CIB_EACH_PRIMITIVE(primitive, snapshot->cib) {
-		const char *id = primitive->id;
-		const xmlNode *failure = primitive->is_fence_device ?
-						 state_last_failure(&snapshot->state, id, NULL) :
+	CIB_EACH_PRIMITIVE(device, cib) {
+		const xmlNode *failure = device_can_fence(cib, device, node) ?
+						 state_last_failure(state, device->id, NULL) :
 						 NULL;
 
 		if (!failure)
 			continue;
-		findings_append_text(findings, "; fence device %s failed on %s (%s: %s)", id,
-				     xml_attr_or_empty(failure, "node"),
+		findings_append_text(findings, "; fence device %s failed on %s (%s: %s)",
+				     device->id, xml_attr_or_empty(failure, "node"),
 				     xml_attr_or_empty(failure, "task"),
 				     state_failure_reason(failure));
 		findings_add_fix(
 			findings,
-			"crm_resource --cleanup --resource %s   # after repairing the device", id);
+			"crm_resource --cleanup --resource %s   # after repairing the device",
+			device->id);
 	}
 }
 
 /* Offers to declare the node powered off, unless something suggests that it is running. */
-static void suggest_manual_fencing(const struct cluster_snapshot *snapshot, const char *node,
-				   struct findings *findings)
+static void suggest_manual_fencing(const struct cib *cib, const struct cluster_state *state,
+				   const char *node, struct findings *findings)
 {
-	if (xml_attr_is_true(state_find_node(&snapshot->state, node), "online")) {
+	if (xml_attr_is_true(state_find_node(state, node), "online")) {
 		findings_append_text(findings, "; %s is still running as a member of the cluster",
 				     node);
-	} else if (snapshot_lacks_quorum(snapshot)) {
+	} else if (partition_lacks_quorum(cib, state)) {
 		findings_append_text(
 			findings,
 			"; this partition does not have quorum, so it cannot fence, and %s may be running resources in another one",
@@ -56,40 +57,41 @@ static void suggest_manual_fencing(const struct cluster_snapshot *snapshot, cons
 			findings, FIX_RETURN_TO_SERVICE,
 			"corosync-quorumtool -s   # start more nodes or restore the network between them");
 	} else {
-		findings_add_fix_of_kind(
-			findings, FIX_CONFIRM_FENCED,
-			"stonith_admin --confirm %s   # only if you are certain that it is powered off",
-			node);
+		findings_add_fix_of_kind(findings, FIX_CONFIRM_FENCED, "stonith_admin --confirm %s",
+					 node);
 	}
 }
 
-void append_fencing_advice(const struct cluster_snapshot *snapshot, const char *node,
+void append_fencing_advice(const struct cib *cib, const struct cluster_state *state,
+			   const json_t *fencing_failures, const char *node,
 			   struct findings *findings)
 {
-	const json_t *failure = fencing_find_failure(snapshot->fencing_failures, node, false);
+	const json_t *failure = fencing_find_failure(fencing_failures, node, false);
 	AUTO_BUF struct buf text = BUF_INIT;
 
-	findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
-	if (failure) {
+	if (failure)
 		findings_append_text(findings, "; %s", fencing_describe_failure(failure, &text));
-		findings_add_fix(
-			findings,
-			"stonith_admin --list %s   # the devices that can fence it; repair or add one first",
-			node);
-	}
-	append_failed_fence_devices(snapshot, findings);
-	if (!cib_any_fence_device(snapshot->cib) &&
-	    !cib_parse_bool(cib_option(snapshot->cib, "have-watchdog"), false)) {
+	else
+		findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
+	append_failed_fence_devices(cib, state, node, findings);
+	if (!cib_any_fence_device(cib) &&
+	    !cib_parse_bool(cib_option(cib, "have-watchdog"), false)) {
 		findings_append_text(findings, "; no fence device is configured");
 		findings_add_fix(findings, "quorate check");
 	}
 	/* Pacemaker gives up after stonith-max-attempts. stonith_admin would fence even without quorum. */
-	if (failure && !snapshot_lacks_quorum(snapshot))
-		findings_add_fix(findings,
-				 "stonith_admin --%s %s   # tries again, after the repair",
+	if (failure && !partition_lacks_quorum(cib, state))
+		findings_add_fix(findings, "stonith_admin --%s %s   # after repairing the device",
 				 json_member_equals(failure, "action", "off") ? "fence" : "reboot",
 				 node);
-	suggest_manual_fencing(snapshot, node, findings);
+	suggest_manual_fencing(cib, state, node, findings);
+}
+
+static void blame_unclean_node(const struct diagnosis *diagnosis, const char *node)
+{
+	diagnosis_blame(diagnosis, NULL, node);
+	append_fencing_advice(diagnosis->cib, diagnosis->state,
+			      diagnosis->snapshot->fencing_failures, node, diagnosis->findings);
 }
 
 static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
@@ -104,7 +106,7 @@ static bool diagnose_on_unclean_node(const struct diagnosis *diagnosis)
 			diagnosis->findings,
 			"%s was active on %s, which is unclean: it cannot be recovered until %s is fenced",
 			diagnosis->rsc_id, instance->node, instance->node);
-		append_fencing_advice(diagnosis->snapshot, instance->node, diagnosis->findings);
+		blame_unclean_node(diagnosis, instance->node);
 		return true;
 	}
 	return false;
@@ -122,7 +124,7 @@ static bool diagnose_any_unclean_node(const struct diagnosis *diagnosis)
 			diagnosis,
 			" until %s is fenced: that node is unclean and may still be running it",
 			name);
-		append_fencing_advice(diagnosis->snapshot, name, diagnosis->findings);
+		blame_unclean_node(diagnosis, name);
 		return true;
 	}
 	return false;
@@ -166,6 +168,7 @@ static bool diagnose_failed_instance(const struct diagnosis *diagnosis)
 			continue;
 		failure = state_last_failure(diagnosis->state, diagnosis->rsc_id, instance->node);
 		findings_add(findings, "%s failed on %s", diagnosis->rsc_id, instance->node);
+		diagnosis_blame(diagnosis, diagnosis->rsc_id, instance->node);
 		if (failure)
 			findings_append_text(findings, " (%s: %s)",
 					     xml_attr_or_empty(failure, "task"),
@@ -249,6 +252,7 @@ static bool diagnose_starting(const struct diagnosis *diagnosis)
 	} else if (!pending) {
 		append_awaited_actions(diagnosis);
 	}
+	diagnosis_blame(diagnosis, diagnosis->rsc_id, NULL);
 	findings_add_fix(findings, "crm_resource --wait");
 	return true;
 }
@@ -269,7 +273,7 @@ static bool diagnose_cluster_option(const struct diagnosis *diagnosis)
 
 static bool diagnose_quorum(const struct diagnosis *diagnosis)
 {
-	if (!snapshot_lacks_quorum(diagnosis->snapshot))
+	if (!partition_lacks_quorum(diagnosis->cib, diagnosis->state))
 		return false;
 	diagnosis_add_prevented(
 		diagnosis,
@@ -508,6 +512,7 @@ static void report_blocking_dependency(const struct diagnosis *diagnosis,
 	if (!root->resource->running &&
 	    get_prerequisite_status(diagnosis->snapshot, root->resource)->runs_or_will_run)
 		findings_append_text(findings, "; %s is scheduled to start", root->resource->id);
+	diagnosis_blame(diagnosis, root->resource->id, NULL);
 	findings_add_fix(findings, "quorate why %s", root->resource->id);
 }
 

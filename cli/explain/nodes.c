@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cli/why/diagnosis.h"
+#include "cli/cluster/attributes.h"
+#include "cli/explain/diagnosis.h"
 #include "ocf/exit.h"
 #include "ocf/readiness_report.h"
 
@@ -26,8 +27,7 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 		fixes_add_deletion(&exclusion->fixes, exclusion->blocking_setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
-		fixes_add(&exclusion->fixes, FIX_RETURN_TO_SERVICE, "%s cluster start %s",
-			  diagnosis->findings->use_crmsh ? "crm" : "pcs", name);
+		fixes_add_node_start(&exclusion->fixes, name);
 	} else {
 		buf_adds(&exclusion->text, !strcmp(status, "shutdown") ? "shutting down" : status);
 		if (xml_attr_is_true(node, "unclean"))
@@ -44,22 +44,22 @@ static void exclusion_describe_ban(const struct diagnosis *diagnosis, const xmlN
 	const xmlNode *element = cib_element(diagnosis->cib, xml_get_attr(ban, "id"));
 	const xmlNode *location = xml_find_self_or_ancestor(element, "rsc_location");
 	const char *id = xml_attr_or_empty(location ? location : ban, "id");
+	const char *attribute = rule_node_attribute(element);
 
 	buf_addf(&exclusion->text, "banned by %s", id);
-	XML_EACH_IN_TREE(expression, element) {
-		const char *name = xml_attr_or(expression, "attribute", "#");
-
-		if (*name == '#')
-			continue;
-		buf_addf(&exclusion->text, " (node attribute %s is %s)", name,
-			 state_node_attr(diagnosis->state, exclusion->excluded_node, name) ?:
+	if (attribute) {
+		buf_addf(&exclusion->text, " (node attribute %s is %s)", attribute,
+			 state_node_attr(diagnosis->state, exclusion->excluded_node, attribute) ?:
 				 "not set");
 		fixes_add(&exclusion->fixes, FIX_OTHER, "attrd_updater --query --all --name %s",
-			  name);
-		return;
+			  attribute);
+	} else {
+		exclusion->blocking_setting = location;
+		fixes_add_deletion(&exclusion->fixes, location);
 	}
-	exclusion->blocking_setting = location;
-	fixes_add_deletion(&exclusion->fixes, location);
+	/* Unlike a ban that the configuration intends, these are symptoms. */
+	if (attribute || starts_with(id, "cli-ban-"))
+		exclusion->blamed_resource = diagnosis->rsc_id;
 }
 
 static bool excluded_by_ban_of_resource(const struct diagnosis *diagnosis, const char *resource,
@@ -131,6 +131,7 @@ static bool excluded_by_failure(const struct diagnosis *diagnosis,
 
 	if (!hard && (threshold <= 0 || count < threshold))
 		return false;
+	exclusion->blamed_resource = diagnosis->rsc_id;
 	exclusion->finding_rule = hard || count == CIB_INFINITY ? "failed" : "migration-threshold";
 	if (!hard && count < CIB_INFINITY)
 		buf_addf(&exclusion->text, "fail count %ld reached migration-threshold %ld", count,
@@ -221,7 +222,20 @@ bool node_is_excluded(const struct diagnosis *diagnosis, const xmlNode *node,
 	       excluded_by_failed_probe(diagnosis, reason);
 }
 
-/* Collects the reasons of all excluded nodes. Returns whether there are candidates, and all are excluded. */
+/* Returns whether the resource could run on the excluded node once a state, a failure or a move has ended. */
+static bool exclusion_is_temporary(const struct diagnosis *diagnosis,
+				   const struct inactive_reason *reason)
+{
+	CLEANUP(inactive_reason_release)
+	struct inactive_reason ban = {.excluded_node = reason->excluded_node, .text = BUF_INIT};
+
+	return !excluded_by_ban(diagnosis, &ban) || ban.blamed_resource;
+}
+
+/*
+ * Collects the reasons of all excluded nodes. If one is excluded only temporarily, it becomes all->excluded_node, and
+ * no constraint is offered for deletion. Returns whether there are candidates, and all are excluded.
+ */
 static bool collect_node_exclusions(const struct diagnosis *diagnosis, struct inactive_reason *all,
 				    struct blocking_settings *settings)
 {
@@ -242,19 +256,40 @@ static bool collect_node_exclusions(const struct diagnosis *diagnosis, struct in
 			 reason.text.data);
 		blocking_settings_add(settings, reason.blocking_setting);
 		fixes_merge(&all->fixes, &reason.fixes);
+		if (!all->blamed_resource && exclusion_is_temporary(diagnosis, &reason)) {
+			all->excluded_node = reason.excluded_node;
+			all->blamed_resource = reason.blamed_resource;
+		}
 	}
 	return candidates && excluded == candidates;
+}
+
+static void add_exclusions_to_finding(const struct diagnosis *diagnosis,
+				      const struct inactive_reason *all)
+{
+	struct findings *findings = diagnosis->findings;
+
+	fixes_merge(last_finding_fixes(findings), &all->fixes);
+	if (!all->excluded_node)
+		return;
+	fixes_keep_protections(last_finding_fixes(findings));
+	if (!findings->items[findings->count - 1].blamed_resource)
+		diagnosis_blame(diagnosis, all->blamed_resource, all->excluded_node);
 }
 
 void append_excluded_nodes(const struct diagnosis *diagnosis)
 {
 	CLEANUP(inactive_reason_release) struct inactive_reason all = {.text = BUF_INIT};
+	const struct fixes *fixes = last_finding_fixes(diagnosis->findings);
 
 	(void)collect_node_exclusions(diagnosis, &all, NULL);
 	if (!all.text.length)
 		return;
 	findings_append_text(diagnosis->findings, ". Excluded nodes:%s", all.text.data);
-	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
+	/* Deleting a ban is an alternative only to the removal of another protection. */
+	if (!fixes->count || fixes->items[fixes->count - 1].kind <= FIX_OTHER)
+		fixes_keep_protections(&all.fixes);
+	add_exclusions_to_finding(diagnosis, &all);
 }
 
 /* Returns whether the node has no instance for a known reason, which it stores in the exclusion. */
@@ -308,6 +343,7 @@ void diagnose_stopped_instances(const struct diagnosis *diagnosis, const char *r
 		if (reason.finding_rule) {
 			diagnosis->findings->current_rule = reason.finding_rule;
 			findings_add(diagnosis->findings, "%s is stopped on%s", id, text.data);
+			diagnosis_blame(diagnosis, id, reason.excluded_node);
 			fixes_merge(last_finding_fixes(diagnosis->findings), &reason.fixes);
 		} else if (diagnosis->resource->running) {
 			buf_addf(notes, "%s is stopped on%s.\n", id, text.data);
@@ -332,9 +368,11 @@ bool diagnose_no_eligible_node(const struct diagnosis *diagnosis)
 		return false;
 	diagnosis->findings->current_rule = all.finding_rule;
 	diagnosis_add_prevented(diagnosis, " on any node.%s", all.text.data);
-	fixes_merge(last_finding_fixes(diagnosis->findings), &all.fixes);
-	if (diagnosis->blockers)
-		*diagnosis->blockers = settings;
+	add_exclusions_to_finding(diagnosis, &all);
+	/* Only the fixes that are suggested may be simulated. */
+	for (size_t i = 0; i < settings.count; i++)
+		if (!all.excluded_node || fix_kind_of_deletion(settings.items[i]) <= FIX_OTHER)
+			blocking_settings_add(diagnosis->blockers, settings.items[i]);
 	return true;
 }
 
@@ -353,6 +391,7 @@ bool diagnose_ocf_err_configured(const struct diagnosis *diagnosis)
 			diagnosis,
 			" on any node: its agent reported an invalid configuration on %s (%s)",
 			name, state_failure_reason(failure));
+		diagnosis_blame(diagnosis, diagnosis->rsc_id, name);
 		fixes_add_cleanup(last_finding_fixes(findings), "cleanup", diagnosis->rsc_id);
 		return true;
 	}
@@ -409,7 +448,8 @@ bool diagnose_no_promotion_score(const struct diagnosis *diagnosis)
 	diagnosis_add_prevented(
 		diagnosis, ": its agent has not given any running instance a promotion score%s%s",
 		reasons.length ? "." : "", reasons.data);
-	if (!suggest_status_command(diagnosis))
+	if (!fixes_add_status_command(last_finding_fixes(diagnosis->findings), diagnosis->resource,
+				      ""))
 		findings_add_fix(diagnosis->findings, "crm_simulate --live-check --show-scores");
 	return true;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-3-Clause
 
-#include "cli/why/diagnosis.h"
+#include "cli/explain/diagnosis.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "base/fault.h"
+#include "base/shell.h"
 #include "cli/cluster/saved.h"
 #include "cli/daemons.h"
 #include "command/memory.h"
@@ -50,9 +51,11 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 	const struct cib *cib = snapshot->cib;
 	struct cluster_state *state = &snapshot->state;
 	const bool tools = cib->pacemaker_compat != CIB_TOOLS_UNAVAILABLE;
-	int r = tools ? state_read(cib, snapshot->deadline, fault, state) :
-			state_from_saved_cib(cib, fault, state);
+	int r = 0;
 
+	if (!state->root)
+		r = tools ? state_read(cib, snapshot->deadline, fault, state) :
+			    state_from_saved_cib(cib, fault, state);
 	if (!r && tools && !snapshot->schedule.simulate_output) {
 		AUTO_BUF struct buf text = BUF_INIT;
 
@@ -100,11 +103,19 @@ void cluster_snapshot_release(struct cluster_snapshot *snapshot)
  * crm_mon reports quorum only if there is a DC; the scheduler goes by the CIB's attribute, which a
  * configuration that has never run lacks.
  */
-bool snapshot_lacks_quorum(const struct cluster_snapshot *snapshot)
+bool partition_lacks_quorum(const struct cib *cib, const struct cluster_state *state)
 {
-	return !cib_parse_bool(xml_get_attr(snapshot->cib->root, "have-quorum"),
-			       snapshot->cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE) &&
-	       !xml_attr_equals(snapshot->state.cluster_options, "no-quorum-policy", "ignore");
+	return !cib_parse_bool(xml_get_attr(cib->root, "have-quorum"),
+			       cib->pacemaker_compat == CIB_TOOLS_UNAVAILABLE) &&
+	       !state_ignores_quorum(state);
+}
+
+void diagnosis_blame(const struct diagnosis *diagnosis, const char *resource, const char *node)
+{
+	struct finding *finding = &diagnosis->findings->items[diagnosis->findings->count - 1];
+
+	finding->blamed_resource = resource;
+	finding->blamed_node = node;
 }
 
 struct findings *diagnosis_begin_prevented(const struct diagnosis *diagnosis)
@@ -176,17 +187,26 @@ void append_published_reasons(const struct diagnosis *diagnosis, const char *suf
 	}
 }
 
-bool suggest_status_command(const struct diagnosis *diagnosis)
+bool fixes_add_status_command(struct fixes *fixes, const struct resource_state *resource,
+			      const char *node)
 {
-	const enum agent_with_daemon agent =
-		daemon_of_instance(diagnosis->resource->first_instance);
+	const enum agent_with_daemon agent = daemon_of_instance(resource->first_instance);
+	AUTO_BUF struct buf command = BUF_INIT;
 
-	if (agent != DAEMON_NONE)
-		findings_add_fix(diagnosis->findings,
-				 agent == DAEMON_IPVS ? "quorate-%s -r %s status" :
-							"quorate-%s status %s",
-				 daemon_agent_short_name(agent), diagnosis->rsc_id);
-	return agent != DAEMON_NONE;
+	if (agent == DAEMON_NONE)
+		return false;
+	shell_format(&command,
+		     agent == DAEMON_IPVS ? "quorate-%s -r %s status" : "quorate-%s status %s",
+		     daemon_agent_short_name(agent), resource->id);
+	if (*node)
+		shell_format(&command, "   # on %s", node);
+	fixes_add_quoted(fixes, FIX_OTHER, buf_text_or_exit(&command));
+	return true;
+}
+
+void fixes_add_node_start(struct fixes *fixes, const char *node)
+{
+	fixes_add(fixes, FIX_RETURN_TO_SERVICE, "systemctl start pacemaker   # on %s", node);
 }
 
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "cli/why/diagnosis.h"
+#include "cli/explain/diagnosis.h"
 
 #define NAMED_OPERATIONS_MAX 3
 

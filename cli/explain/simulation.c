@@ -8,7 +8,8 @@
 #include "base/hash.h"
 #include "base/text.h"
 #include "cib/cib.h"
-#include "cli/why/diagnosis.h"
+#include "cli/cluster/attributes.h"
+#include "cli/explain/diagnosis.h"
 #include "command/memory.h"
 #include "ocf/call.h"
 
@@ -437,10 +438,14 @@ static void describe_blocking_failure(const struct diagnosis *diagnosis, const x
 				   xml_attr_or_empty(element, "id");
 	AUTO_BUF struct buf id = BUF_INIT, reason = BUF_INIT;
 	const xmlNode *failure, *probe = find_hard_probe_failure(element);
+	const struct resource_state *failed;
 
 	buf_add(&id, name, strcspn(name, ":#"));
 	failure = state_last_failure(diagnosis->state, id.data, node);
+	failed = state_find_resource(diagnosis->state, id.data);
 	to->finding_rule = "failed";
+	to->blamed_resource = failed ? failed->id : NULL;
+	to->excluded_node = node;
 	buf_addf(&to->text, "%s failed on %s", id.data, node);
 	if (failure)
 		buf_addf(&to->text, " (%s: %s)", xml_attr_or(failure, "task", "operation"),
@@ -462,6 +467,7 @@ static void describe_blocking_option(const struct diagnosis *diagnosis, const xm
 	to->finding_rule = "no-node";
 	if (node) {
 		buf_addf(&to->text, "%s is in %s", node, name);
+		to->excluded_node = node;
 		fixes_add_deletion(&to->fixes, pair);
 	} else if (!strcmp(name, "placement-strategy")) {
 		to->finding_rule = "utilization";
@@ -492,6 +498,31 @@ static void describe_blocking_option(const struct diagnosis *diagnosis, const xm
 	}
 }
 
+/* A rule on a node attribute does its job. The cause lies with whatever sets the attribute. */
+static void describe_blocking_location(const struct diagnosis *diagnosis, const xmlNode *location,
+				       struct inactive_reason *to)
+{
+	const char *attribute = rule_node_attribute(location);
+
+	to->finding_rule = "no-node";
+	buf_addf(&to->text,
+		 cib_parse_score(xml_get_attr(location, "score")) > 0 ?
+			 "location constraint %s keeps another resource on a required node" :
+			 "location constraint %s excludes a required node",
+		 xml_attr_or_empty(location, "id"));
+	if (attribute) {
+		to->blamed_resource = attribute_publisher(diagnosis->cib, attribute);
+		fixes_add(&to->fixes, FIX_OTHER, "attrd_updater --query --all --name %s",
+			  attribute);
+	} else {
+		fixes_add_deletion(&to->fixes, location);
+	}
+	if (starts_with(xml_attr_or_empty(location, "id"), "cli-ban-")) {
+		to->blamed_resource = xml_get_attr(location, "rsc");
+		to->excluded_node = xml_get_attr(location, "node");
+	}
+}
+
 static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *element,
 			     struct inactive_reason *to)
 {
@@ -504,14 +535,7 @@ static void describe_blocker(const struct diagnosis *diagnosis, const xmlNode *e
 			 xml_attr_or_empty(element, "id"), ticket);
 		fixes_add(&to->fixes, FIX_OTHER, "crm_ticket --info --ticket %s", ticket);
 	} else if (xml_has_tag(element, "rsc_location")) {
-		to->finding_rule = "no-node";
-		buf_addf(
-			&to->text,
-			cib_parse_score(xml_get_attr(element, "score")) > 0 ?
-				"location constraint %s keeps another resource on a required node" :
-				"location constraint %s excludes a required node",
-			xml_attr_or_empty(element, "id"));
-		fixes_add_deletion(&to->fixes, element);
+		describe_blocking_location(diagnosis, element, to);
 	} else if (xml_has_tag(element->parent, "constraints")) {
 		describe_blocking_constraint(diagnosis, element, to);
 	} else if (xml_has_tag(element, "lrm_resource") ||
@@ -562,6 +586,7 @@ bool diagnose_by_simulation(const struct diagnosis *diagnosis)
 		if (!described.length) {
 			findings->current_rule = reason.finding_rule;
 			(void)diagnosis_begin_prevented(diagnosis);
+			diagnosis_blame(diagnosis, reason.blamed_resource, reason.excluded_node);
 		}
 		findings_append_text(findings, "%s %s", described.length ? ";" : ":",
 				     reason.text.data);

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: BSD-3-Clause
+
+#include "cli/problems/inspection.h"
+
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/fault.h"
+#include "cib/cib_load.h"
+#include "cib/program.h"
+#include "cli/cluster/corosync_conf.h"
+#include "cli/cluster/saved.h"
+#include "cli/fencing/fencing.h"
+#include "cli/takeover/failover.h"
+#include "command/memory.h"
+
+/* Monitoring polls the inspection, so it settles for less than `quorate why` in a difficult case. */
+#define POLLED_EXPLANATION_TIMEOUT_MS 8000
+
+/* The fencing history is not part of the CIB. */
+static void add_fencing_history(struct cluster_state *state, const struct deadline *deadline)
+{
+	AUTO_CLUSTER_STATE struct cluster_state live = CLUSTER_STATE_INIT;
+	xmlNode *history;
+
+	if (!state_fencing_enabled(state) || state_read(NULL, deadline, NULL, &live))
+		return;
+	history = (xmlNode *)state_section(&live, "fence_history");
+	if (history)
+		(void)xmlAddChild(
+			xmlDocGetRootElement(state->document),
+			exit_if_alloc_failed(xmlDocCopyNode(history, state->document, 1)));
+}
+
+/* The state and the schedule come from one copy of the CIB, so that they cannot contradict each other. */
+static int read_consistent_snapshot(struct inspection *inspection, const struct deadline *deadline,
+				    struct fault *fault)
+{
+	int r;
+
+	if (inspection->cib_file)
+		adapt_cib_to_local_pacemaker(&inspection->cib, deadline);
+	skip_probes_if_too_many(&inspection->cib);
+	r = cluster_snapshot_read(&inspection->snapshot, fault);
+	if (!r && !inspection->cib_file)
+		add_fencing_history(&inspection->snapshot.state, deadline);
+	return r;
+}
+
+int inspection_begin(struct inspection *inspection, const struct deadline *deadline,
+		     struct fault *fault)
+{
+	struct cluster_state *state = &inspection->snapshot.state;
+	int r = cib_load(inspection->cib_file, deadline, fault, &inspection->cib, NULL);
+
+	inspection->snapshot.cib = &inspection->cib;
+	inspection->snapshot.deadline = deadline;
+	if (!r)
+		r = inspection->is_thorough ?
+			    read_consistent_snapshot(inspection, deadline, fault) :
+			    state_read(NULL, deadline, fault, state);
+	if (r)
+		return fault->kind ? r : fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+	inspection->evidence = (struct evidence){.cib = &inspection->cib,
+						 .state = state,
+						 .is_saved = inspection->cib_file != NULL,
+						 .use_crmsh = prefers_crm_shell(inspection->tool)};
+	inspection->explanation.findings.use_crmsh = inspection->evidence.use_crmsh;
+	if (!inspection->cib_file)
+		state_detect_staleness(state, deadline);
+	return 0;
+}
+
+static void collect_live_evidence(struct inspection *inspection, const struct deadline *deadline)
+{
+	struct cluster_state *state = &inspection->snapshot.state;
+	struct evidence *evidence = &inspection->evidence;
+
+	local_node_name(deadline, inspection->daemons.local_node);
+	evidence->local_node = inspection->daemons.local_node;
+	fencing_add_device_errors(state, deadline);
+	evidence->fencing_failures = fencing_read_failures(state, deadline);
+	inspection->snapshot.fencing_failures = evidence->fencing_failures;
+	for (size_t i = 0; i < state->resource_count; i++)
+		daemon_statuses_query(&inspection->daemons, &state->resources[i], deadline);
+	evidence->daemon_statuses = inspection->daemons.by_instance_id;
+	evidence->certificate = certificate_read_validity(SITE_CERTIFICATE_PATH);
+	evidence->uses_acme = !access(ACME_SETTINGS_PATH, F_OK);
+	evidence->sql_client = program_is_installed("mariadb") ? "mariadb" : "mysql";
+	/* Corosync's tools would wait for a hung Corosync. */
+	if (!state->stale_reason && uses_local_cluster()) {
+		evidence->votes = votes_read(deadline);
+		corosync_load(deadline, &inspection->corosync_settings);
+		evidence->corosync_settings = &inspection->corosync_settings;
+	}
+	if (!inspection->resource)
+		evidence->failover = failover_assess_live(&inspection->cib, state,
+							  evidence->daemon_statuses,
+							  &evidence->votes, deadline);
+}
+
+static bool has_inactive_instance(const struct cluster_state *state)
+{
+	for (size_t i = 0; i < state->instance_count; i++)
+		if (!state->instances[i].running ||
+		    !resource_is_serving(state_find_resource(state, state->instances[i].id)))
+			return true;
+	return false;
+}
+
+/* Without the scheduler's explanation, an inactive resource's problem refers to `quorate why`. */
+static void explain_if_affordable(struct inspection *inspection, const struct deadline *deadline)
+{
+	const struct deadline limit = deadline_capped(deadline, POLLED_EXPLANATION_TIMEOUT_MS);
+	struct fault ignored = FAULT_INIT;
+
+	if (inspection->cib.primitive_count > SIMULATED_PRIMITIVES_MAX ||
+	    !has_inactive_instance(&inspection->snapshot.state))
+		return;
+	skip_probes_if_too_many(&inspection->cib);
+	inspection->snapshot.deadline = &limit;
+	if (!cluster_snapshot_read(&inspection->snapshot, &ignored))
+		explain_inactive_resources(&inspection->snapshot, &inspection->explanation);
+	inspection->snapshot.deadline = deadline;
+}
+
+int inspection_finish(struct inspection *inspection, const struct deadline *deadline,
+		      struct fault *fault)
+{
+	int r = 0;
+
+	inspection->snapshot.deadline = deadline;
+	if (!inspection->cib_file)
+		collect_live_evidence(inspection, deadline);
+	if (inspection->is_thorough)
+		r = explain_resources(&inspection->snapshot, inspection->resource, fault,
+				      &inspection->explanation);
+	else
+		explain_if_affordable(inspection, deadline);
+	inspection->evidence.explanation = &inspection->explanation;
+	if (!r)
+		problems_find(&inspection->evidence, &inspection->problems);
+	return r;
+}
+
+int inspection_run(struct inspection *inspection, long long timeout_ms, struct fault *fault)
+{
+	const struct deadline deadline = deadline_in(timeout_ms);
+	const int r = inspection_begin(inspection, &deadline, fault) ?:
+			      inspection_finish(inspection, &deadline, fault);
+
+	inspection->snapshot.deadline = NULL;
+	return r;
+}
+
+void inspection_release(struct inspection *inspection)
+{
+	problem_list_release(&inspection->problems);
+	explanation_release(&inspection->explanation);
+	json_decref(inspection->evidence.failover);
+	json_decref(inspection->evidence.fencing_failures);
+	json_decref(inspection->daemons.by_instance_id);
+	record_release(&inspection->corosync_settings);
+	cluster_snapshot_release(&inspection->snapshot);
+	cib_release(&inspection->cib);
+}

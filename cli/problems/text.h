@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * A sorted list of problems as text and as JSON.
+ *
+ * The text starts with the verdict. Each cause follows as "CODE: TEXT", with its consequences indented by two spaces,
+ * and the commands of its remedy by four. No line is wrapped, so that it can be searched and copied.
+ */
+#pragma once
+
+#include "cli/problems/problem.h"
+
+/* Returns whether the text has a paragraph for the problem: it is a cause, and is more than a harmless note. */
+bool problem_is_stated(const struct problem *problem);
+
+/* Appends the whole text. Returns whether it states any problem. */
+bool problems_print(const struct problem_list *list, struct buf *text);
+
+/* Append a cause's line, and the lines of its consequences. */
+void problem_print_line(const struct problem *problem, struct buf *text);
+void problem_print_consequences(const struct problem_list *list, const struct problem *cause,
+				struct buf *text);
+
+/* Appends the same text for a cluster that cannot be read. `error` is -errno. */
+void problems_print_unreadable(int error, const char *reason, struct buf *text);
+
+/* Returns a new object with "serving", "verdict" and "problems". docs/command.md describes them. */
+json_t *problems_to_json(const struct problem_list *list);
