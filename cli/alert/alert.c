@@ -50,7 +50,7 @@ struct alert_run {
 	struct alert_config config;
 	char node[256];
 	struct observation observation;
-	struct buf status_text;
+	struct buf diagnosis;
 	struct incidents table, other_table;
 	struct buf table_path, published, saved; /* the last two are this node's earlier texts */
 	size_t rank, node_count;
@@ -61,7 +61,7 @@ struct alert_run {
 static void release_run(struct alert_run **run)
 {
 	observation_release(&(*run)->observation);
-	buf_release(&(*run)->status_text);
+	buf_release(&(*run)->diagnosis);
 	buf_release(&(*run)->table_path);
 	buf_release(&(*run)->published);
 	buf_release(&(*run)->saved);
@@ -76,7 +76,6 @@ static void observe_cluster(struct alert_run *run, const struct inspection *insp
 			run->outage.online_nodes += xml_attr_is_true(node, "online");
 		}
 	observation_add_problems(&run->observation, &inspection->evidence, &inspection->problems);
-	(void)problems_print(&inspection->problems, &run->status_text);
 }
 
 static bool cluster_units_have_failed(void)
@@ -103,12 +102,10 @@ static void observe(struct alert_run *run)
 
 	local_node_name(&deadline, run->node);
 	r = inspection_run(&inspection, POLLED_INSPECTION_TIMEOUT_MS, &fault);
-	if (!r) {
+	(void)problems_print(&inspection.problems, &run->diagnosis);
+	if (!r)
 		observe_cluster(run, &inspection);
-		return;
-	}
-	problems_print_unreadable(r, fault.reason, &run->status_text);
-	if (r != -ENOTCONN)
+	else if (r != -ENOTCONN)
 		add_unreadable_cluster(run, fault.reason);
 	else if (cluster_units_have_failed())
 		add_unreadable_cluster(run, "Corosync or Pacemaker has failed");
@@ -272,7 +269,7 @@ static bool send_message(struct alert_run *run, enum message_kind kind)
 
 	(void)corosync_load_file(COROSYNC_CONF_PATH, NULL, &corosync);
 	cluster = record_get(&corosync, "totem.cluster_name") ?: run->node;
-	buf_addf(&message.body, "%s\n", run->status_text.data);
+	buf_addf(&message.body, "%s\n", run->diagnosis.data);
 	if (kind == MESSAGE_NONE) {
 		message.kind = "test";
 		buf_addf(&message.subject, "[%s] TEST: a message from %s", cluster, run->node);
@@ -334,7 +331,7 @@ static int alert_command_run(const struct command_line *line)
 	int r;
 
 	run->line = line;
-	run->status_text = run->table_path = run->published = run->saved = BUF_INIT;
+	run->diagnosis = run->table_path = run->published = run->saved = BUF_INIT;
 	if (interval_text && num_parse(interval_text, 1, INTERVAL_MAX_S, &interval))
 		return command_usage_error(line, "--interval must be 1 to %d seconds",
 					   INTERVAL_MAX_S);

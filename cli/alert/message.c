@@ -103,6 +103,15 @@ static int compare_alerts(const void *a, const void *b)
 		       (one > other) - (one < other);
 }
 
+/* The diagnosis above the lists folds the consequences under their causes. It lacks only an outage that has ended. */
+static bool is_listed(const struct incidents *table, const struct alert *alert)
+{
+	if (!alert->last.is_consequence)
+		return true;
+	return alert->is_selected && (incidents_headline(table)->last.is_consequence ||
+				      (alert->last.kind == ALERT_DOWN && !alert->is_present));
+}
+
 /* Appends the selected or the other open problems, in at most `rows_max` lines after the heading. */
 static void list_problems(const struct incidents *table, bool selected, const char *heading,
 			  size_t rows_max, struct buf *text)
@@ -112,6 +121,7 @@ static void list_problems(const struct incidents *table, bool selected, const ch
 
 	for (size_t i = 0; i < table->count; i++)
 		if (table->problems[i].is_selected == selected &&
+		    is_listed(table, &table->problems[i]) &&
 		    (selected || alert_phase(&table->problems[i]) != PHASE_IDLE))
 			rows[count++] = &table->problems[i];
 	if (!count)

@@ -152,9 +152,7 @@ static enum alert_kind alert_kind_of(const struct problem *problem)
 		return ALERT_BACKUP;
 	case PROBLEM_CONFLICTS:
 		return ALERT_REVIEW;
-	case PROBLEM_FAILED: /* an event, unless it still has an effect */
-		return problem->worst_effect > problem->severity ? ALERT_DEGRADED :
-								   ALERT_KIND_COUNT;
+	case PROBLEM_FAILED: /* an event */
 	case PROBLEM_FAILED_EARLIER:
 	case PROBLEM_NO_SERVICE:
 		return ALERT_KIND_COUNT;

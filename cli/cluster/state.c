@@ -150,6 +150,19 @@ bool instance_is_fence_device(const struct instance_state *instance)
 	return starts_with(instance->agent, "stonith:");
 }
 
+bool agent_manages_address(const char *agent)
+{
+	return word_is_in(agent, "ocf:quorate:vip ocf:quorate:floatip") ||
+	       starts_with(agent, "ocf:heartbeat:IPaddr");
+}
+
+bool agent_runs_web_server(const char *agent)
+{
+	const char *colon = strrchr(agent, ':');
+
+	return colon && word_is_in(colon + 1, "nginx apache apache2 httpd");
+}
+
 bool state_is_running_on(const struct cluster_state *state, const char *id, const char *node)
 {
 	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))

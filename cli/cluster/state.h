@@ -102,6 +102,10 @@ bool resource_is_promotable(const struct cib *cib, const struct resource_state *
 
 bool instance_is_fence_device(const struct instance_state *instance);
 
+/* These take an agent such as "ocf:heartbeat:nginx" or "systemd:apache2". */
+bool agent_manages_address(const char *agent);
+bool agent_runs_web_server(const char *agent);
+
 bool state_is_running_on(const struct cluster_state *state, const char *id, const char *node);
 
 /* Returns whether the resource is running and, if it is promotable, promoted. */

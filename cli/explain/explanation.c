@@ -155,13 +155,16 @@ static size_t explain_invalid_resources(const struct cluster_snapshot *snapshot,
 bool name_selects_resource(const struct cluster_snapshot *snapshot, const char *name,
 			   const char *id)
 {
-	const struct resource_state *resource = state_find_resource(&snapshot->state, id);
-	const xmlNode *element = resource ?
-					 diagnosis_prepare(snapshot, resource, NULL).rsc_element :
-					 cib_element(snapshot->cib, id);
+	const struct resource_state *resource;
+	const xmlNode *element;
 
-	return !name || (element && (is_instance_of(name, resource ? resource->id : id) ||
-				     resource_or_ancestor_has_id(element, name)));
+	if (!name)
+		return true;
+	resource = state_find_resource(&snapshot->state, id);
+	element = resource ? diagnosis_prepare(snapshot, resource, NULL).rsc_element :
+			     cib_element(snapshot->cib, id);
+	return element && (is_instance_of(name, resource ? resource->id : id) ||
+			   resource_or_ancestor_has_id(element, name));
 }
 
 int explain_resources(const struct cluster_snapshot *snapshot, const char *name,

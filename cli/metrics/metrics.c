@@ -175,9 +175,8 @@ static void metrics_collect_cluster(struct metrics_collector *m)
 	const struct deadline deadline = deadline_in(2LL * METRICS_SOURCE_TIMEOUT_MS);
 	const struct evidence *evidence = &m->inspection->evidence;
 
-	if (!evidence->state)
-		return;
-	(void)inspection_finish(m->inspection, &deadline, NULL);
+	if (evidence->state)
+		(void)inspection_finish(m->inspection, &deadline, NULL);
 	samples_add_problems(m->metric_families, &m->inspection->problems);
 	if (!m->has_state)
 		return;

@@ -65,6 +65,7 @@ groups:
       - alert: QuorateResourceDegraded
         expr: >
           max without (instance) (quorate_resource_degraded
+            unless on (instance, resource, node) quorate_problem{code="conflicts"}
             unless on (instance) time() - quorate_metrics_timestamp_seconds > 120) == 1
         for: 5m
         labels: {severity: warning}

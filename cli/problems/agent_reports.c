@@ -150,10 +150,12 @@ static struct problem *add_degraded_attribute(const struct cluster_state *state,
 static struct problem *add_unready_attribute(const char *id, const char *node, const char *report,
 					     struct problem_list *list)
 {
+	const struct readiness readiness = readiness_parse(report);
 	struct problem *problem = problem_add(list, PROBLEM_UNREADY, id, node,
-					      "%s is not ready on %s: %s", id, node, report);
+					      "%s is not ready on %s: %s", id, node,
+					      readiness.reason);
 
-	problem_set_detail(problem, "%s", readiness_parse(report).reason);
+	problem_set_detail(problem, "%s", readiness.reason);
 	return problem;
 }
 

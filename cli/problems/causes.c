@@ -214,7 +214,7 @@ static struct problem *find_web_server_problem(const struct linker *linker, cons
 	struct problem *found = NULL;
 
 	CIB_EACH_PRIMITIVE(primitive, linker->evidence->cib)
-		if (!found && word_is_in(primitive->type, "nginx apache apache2 httpd") &&
+		if (!found && agent_runs_web_server(primitive->agent) &&
 		    !state_is_running_on(linker->evidence->state, primitive->id, node))
 			found = find_obstacle(linker, primitive->id, node, 0) ?:
 					problem_find_in_range(linker->list, PROBLEM_INACTIVE,

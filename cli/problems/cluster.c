@@ -181,7 +181,7 @@ static void find_certificate_problem(const struct evidence *evidence, struct pro
 	problem = problem_add(
 		list, has_expired ? PROBLEM_CERTIFICATE_EXPIRED : PROBLEM_CERTIFICATE_EXPIRING, "",
 		evidence->local_node,
-		has_expired ? "the site's certificate on %s has expired: %s" :
+		has_expired ? "the site's certificate on %s is invalid: %s" :
 			      "the renewal of the site's certificate on %s is overdue: %s",
 		evidence->local_node, detail.data);
 	problem_set_detail(problem, "%s", detail.data);

@@ -6,6 +6,7 @@
 #include "cli/daemons.h"
 #include "cli/explain/diagnosis.h"
 #include "cli/problems/finders.h"
+#include "cli/problems/real_servers.h"
 #include "command/json_members.h"
 
 #define RSYNC_EXPOSURE_LIMIT_S 30 /* see rsync/state/exposure.h */
@@ -165,13 +166,15 @@ static void find_database_problems(const struct daemon_report *daemon)
 static void find_real_server_problem(const struct daemon_report *daemon, const json_t *server)
 {
 	const char *name = json_string_or_empty(server, "server");
+	AUTO_FREE char *address = xstrdup(name);
 	struct problem *problem;
 
 	if (real_server_in_drain_or_maint(server)) {
 		problem = problem_add(daemon->list, PROBLEM_REAL_SERVER_DRAINED, daemon->id, "",
 				      "%s: real server %s is drained", daemon->id, name);
+		/* Without a port, this ends the drain of one port and that of the whole address alike. */
 		fixes_add(&problem->remedy, FIX_RETURN_TO_SERVICE, "quorate-ipvs -r %s undrain %s",
-			  daemon->resource->id, name);
+			  daemon->resource->id, real_server_strip_port(address));
 	} else if (!json_get_bool(server, "fallback") &&
 		   !json_member_equals(server, "state", "alive")) {
 		problem = problem_add(daemon->list, PROBLEM_REAL_SERVER_DOWN, daemon->id, "",

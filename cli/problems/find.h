@@ -7,3 +7,6 @@
 
 /* Fills an empty list, and sorts it. */
 void problems_find(const struct evidence *evidence, struct problem_list *list);
+
+/* Fills an empty list for a cluster that cannot be read. `error` is -errno. */
+void problems_find_unreadable(int error, const char *reason, struct problem_list *list);

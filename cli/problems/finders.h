@@ -5,6 +5,8 @@
 #include "cli/problems/evidence.h"
 #include "cli/problems/problem.h"
 
+#define CANNOT_DETERMINE "Cannot determine whether the site is serving"
+
 /* Quorum, the cluster's options, the certificate and the backups. */
 void find_cluster_problems(const struct evidence *evidence, struct problem_list *list);
 
@@ -23,5 +25,5 @@ void find_daemon_reports(const struct evidence *evidence, struct problem_list *l
 /* Adopts the scheduler's explanation, and gives each problem its cause if another one accounts for it. */
 void link_causes(const struct evidence *evidence, struct problem_list *list);
 
-/* Decides whether the site is serving, and notes what this node cannot see. */
+/* Decides whether the site is serving. */
 void reach_verdict(const struct evidence *evidence, struct problem_list *list);

@@ -59,8 +59,12 @@ int inspection_begin(struct inspection *inspection, const struct deadline *deadl
 		r = inspection->is_thorough ?
 			    read_consistent_snapshot(inspection, deadline, fault) :
 			    state_read(NULL, deadline, fault, state);
-	if (r)
-		return fault->kind ? r : fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+	if (r) {
+		if (!fault->kind)
+			(void)fault_set(fault, FAULT_GENERIC, r, "%s", strerror(-r));
+		problems_find_unreadable(r, fault->reason, &inspection->problems);
+		return r;
+	}
 	inspection->evidence = (struct evidence){.cib = &inspection->cib,
 						 .state = state,
 						 .is_saved = inspection->cib_file != NULL,
@@ -69,6 +73,25 @@ int inspection_begin(struct inspection *inspection, const struct deadline *deadl
 	if (!inspection->cib_file)
 		state_detect_staleness(state, deadline);
 	return 0;
+}
+
+/* Only the local daemons can be queried. */
+static void query_daemon(struct inspection *inspection, const struct resource_state *resource,
+			 const struct deadline *deadline)
+{
+	const char *node = NULL;
+
+	daemon_statuses_query(&inspection->daemons, resource, deadline);
+	STATE_EACH_INSTANCE(instance, resource) {
+		if (json_object_get(inspection->daemons.by_instance_id, instance->id))
+			return;
+		if (instance->running && daemon_of_instance(instance) != DAEMON_NONE)
+			node = instance->node;
+	}
+	if (node)
+		buf_addf(&inspection->problems.not_examined,
+			 "Not examined: the daemon of %s; run this command on %s to query it.\n",
+			 resource->id, node);
 }
 
 static void collect_live_evidence(struct inspection *inspection, const struct deadline *deadline)
@@ -82,7 +105,9 @@ static void collect_live_evidence(struct inspection *inspection, const struct de
 	evidence->fencing_failures = fencing_read_failures(state, deadline);
 	inspection->snapshot.fencing_failures = evidence->fencing_failures;
 	for (size_t i = 0; i < state->resource_count; i++)
-		daemon_statuses_query(&inspection->daemons, &state->resources[i], deadline);
+		if (name_selects_resource(&inspection->snapshot, inspection->resource,
+					  state->resources[i].id))
+			query_daemon(inspection, &state->resources[i], deadline);
 	evidence->daemon_statuses = inspection->daemons.by_instance_id;
 	evidence->certificate = certificate_read_validity(SITE_CERTIFICATE_PATH);
 	evidence->uses_acme = !access(ACME_SETTINGS_PATH, F_OK);

@@ -36,7 +36,7 @@ struct inspection {
 
 /*
  * Reads the CIB and the state. Returns 0, or -errno with the fault set; -ENOTCONN if Pacemaker is not running on
- * this node.
+ * this node. The list then states that.
  */
 int inspection_begin(struct inspection *inspection, const struct deadline *deadline,
 		     struct fault *fault);

@@ -19,7 +19,17 @@ static void add_unclean_node(const struct evidence *evidence, const xmlNode *nod
 	append_fencing_advice(evidence->cib, evidence->state, evidence->fencing_failures, name,
 			      &advice);
 	problem = problem_add(list, PROBLEM_NODE_UNCLEAN, "", name, "%s", advice.items->text.data);
-	fixes_merge(&problem->remedy, &advice.items->fixes);
+	/* A remedy may be pasted as a whole, and must then not declare a running node to be off. */
+	for (size_t i = 0; i < advice.items->fixes.count; i++) {
+		const struct fix *fix = &advice.items->fixes.items[i];
+
+		if (fix->kind == FIX_CONFIRM_FENCED)
+			fixes_add(&problem->remedy, FIX_OTHER,
+				  "# or, only if %s is certainly off: stonith_admin --confirm %s",
+				  name, name);
+		else
+			fixes_add_quoted(&problem->remedy, fix->kind, fix->command);
+	}
 	if (!xml_attr_equals(node, "type", "member") &&
 	    !fencing_find_failure(evidence->fencing_failures, name, false))
 		problem->why_array = WHY_NONE;

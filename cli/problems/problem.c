@@ -17,6 +17,7 @@ static const struct problem_traits {
 	enum why_array why_array;
 	const char *consequence_label;
 } traits[PROBLEM_KIND_COUNT] = {
+	[PROBLEM_UNREADABLE] =		 {"cannot-determine",	  SEVERITY_UNKNOWN,  PLACE_NONE,     WHY_NONE,	    NULL},
 	[PROBLEM_STALE_STATE] =		 {"cannot-determine",	  SEVERITY_UNKNOWN,  PLACE_NOTICES,  WHY_FINDINGS,  NULL},
 	[PROBLEM_NO_DC] =		 {"no-dc",		  SEVERITY_UNKNOWN,  PLACE_NOTICES,  WHY_NONE,	    NULL},
 	[PROBLEM_NO_QUORUM] =		 {"no-quorum",		  SEVERITY_CRITICAL, PLACE_NONE,     WHY_FINDINGS,  "no quorum"},

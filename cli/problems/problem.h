@@ -19,6 +19,7 @@ enum severity {
 
 /* Among causes with equally serious effects, the earlier kind is listed first. */
 enum problem_kind {
+	PROBLEM_UNREADABLE, /* then the only one */
 	PROBLEM_STALE_STATE,
 	PROBLEM_NO_DC,
 	PROBLEM_NO_QUORUM,

@@ -6,8 +6,7 @@
 #include "cli/cluster/corosync_conf.h"
 #include "command/memory.h"
 
-/* Removes the port from "192.0.2.1:80" or "[2001:db8::1]:80", in place. Returns the address. */
-static const char *strip_port(char *server)
+const char *real_server_strip_port(char *server)
 {
 	if (*server == '[') {
 		server[strcspn(server, "]")] = '\0';
@@ -24,7 +23,7 @@ const char *real_server_node(const struct evidence *evidence, const struct cib_p
 	const xmlNode *nodes = state_section(evidence->state, "nodes");
 	AUTO_FREE char *map = xstrdup(cib_parameter(evidence->cib, balancer, "nodes") ?: "");
 	AUTO_FREE char *copy = xstrdup(server);
-	const char *address = strip_port(copy);
+	const char *address = real_server_strip_port(copy);
 
 	for (char *rest = map, *node; (node = strsep(&rest, ", "));)
 		if (!strcmp(strsep(&node, "="), address) && node)

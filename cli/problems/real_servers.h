@@ -4,6 +4,9 @@
 
 #include "cli/problems/evidence.h"
 
+/* Removes the port from "192.0.2.1:80" or "[2001:db8::1]:80", in place. Returns the address. */
+const char *real_server_strip_port(char *server);
+
 /* Takes an address with an optional port. Returns the node's name, or NULL if the server is not known to be on a node. */
 const char *real_server_node(const struct evidence *evidence, const struct cib_primitive *balancer,
 			     const char *server);

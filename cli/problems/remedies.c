@@ -41,6 +41,8 @@ void remedy_add_for_report(const struct evidence *evidence, struct problem *repo
 		return;
 	if (report->kind == PROBLEM_CONFLICTS) {
 		fixes_add(remedy, FIX_OTHER, "quorate-rsync conflicts --all %s", resource->id);
+		fixes_add(remedy, FIX_OTHER,
+			  "# then restore or delete each file with the commands that it prints");
 		return;
 	}
 	switch (report->kind == PROBLEM_DEGRADED ? legacy_requested_action(report->detail.data) :

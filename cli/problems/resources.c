@@ -29,7 +29,8 @@ static void add_unmanaged_instance(const struct evidence *evidence,
 	const struct cib_primitive *primitive = cib_find_primitive(evidence->cib, resource->id);
 	struct problem *problem =
 		problem_add(list, PROBLEM_UNMANAGED, instance->id, instance->node ?: "",
-			    "%s is unmanaged, so Pacemaker does not recover it", instance->id);
+			    "%s is unmanaged%s%s, so Pacemaker does not recover it", instance->id,
+			    instance->node ? " on " : "", instance->node ?: "");
 
 	problem_set_detail(problem, "%s",
 			   xml_attr_is_true(instance->element, "maintenance") ? "maintenance" :
@@ -164,7 +165,8 @@ static void find_pending_starts(const struct cluster_state *state, struct proble
 			start->resource->id, start->node);
 
 		problem_set_detail(problem, "not started on %s yet", start->node);
-		fixes_add(&problem->remedy, FIX_OTHER, "crm_resource --wait");
+		fixes_add(&problem->remedy, FIX_OTHER,
+			  "quorate check   # on %s, if the start keeps failing", start->node);
 	}
 }
 

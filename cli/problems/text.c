@@ -2,8 +2,6 @@
 
 #include "cli/problems/text.h"
 
-#include <errno.h>
-
 #include "base/line.h"
 #include "command/json_members.h"
 
@@ -75,6 +73,12 @@ void problem_print_consequences(const struct problem_list *list, const struct pr
 	}
 }
 
+void problems_print_none(const struct problem_list *list, struct buf *text)
+{
+	buf_adds(text,
+		 list->not_examined.length ? "No problem was found.\n" : "Nothing is wrong.\n");
+}
+
 bool problems_print(const struct problem_list *list, struct buf *text)
 {
 	bool has_problem = false;
@@ -89,22 +93,9 @@ bool problems_print(const struct problem_list *list, struct buf *text)
 		has_problem = true;
 	}
 	if (!has_problem)
-		buf_adds(text, list->not_examined.length ? "No problem was found.\n" :
-							   "Nothing is wrong.\n");
+		problems_print_none(list, text);
 	buf_adds(text, list->not_examined.data);
 	return has_problem;
-}
-
-void problems_print_unreadable(int error, const char *reason, struct buf *text)
-{
-	buf_adds(text, "Cannot determine whether the site is serving.\n");
-	if (error == -ENOTCONN)
-		buf_adds(
-			text,
-			"cannot-determine: Pacemaker is not running on this node, or is still starting; another node may see more\n"
-			"    systemctl start pacemaker\n");
-	else
-		buf_addf(text, "cannot-determine: %s\n", reason);
 }
 
 static json_t *string_or_null(const char *text)

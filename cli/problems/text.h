@@ -20,8 +20,8 @@ void problem_print_line(const struct problem *problem, struct buf *text);
 void problem_print_consequences(const struct problem_list *list, const struct problem *cause,
 				struct buf *text);
 
-/* Appends the same text for a cluster that cannot be read. `error` is -errno. */
-void problems_print_unreadable(int error, const char *reason, struct buf *text);
+/* Appends the line that replaces the causes if there are none. It claims less if something was not examined. */
+void problems_print_none(const struct problem_list *list, struct buf *text);
 
 /* Returns a new object with "serving", "verdict" and "problems". docs/command.md describes them. */
 json_t *problems_to_json(const struct problem_list *list);

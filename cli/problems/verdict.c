@@ -1,13 +1,28 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Whether the site is serving, and what this node cannot see. A service is an enabled resource other than a fence device. */
+/* Whether the site is serving. A service is an enabled resource other than a fence device. */
 
 #include <string.h>
 
-#include "cli/daemons.h"
 #include "cli/problems/finders.h"
 
+struct tally {
+	size_t total, down;
+};
+
+static void tally_add(struct tally *tally, bool counts, bool is_down)
+{
+	tally->total += counts;
+	tally->down += counts && is_down;
+}
+
+static bool all_are_down(struct tally tally)
+{
+	return tally.total && tally.down == tally.total;
+}
+
 struct service_counts {
-	size_t total, down, unmanaged;
+	struct tally all, addresses, web_servers;
+	size_t unmanaged;
 	const char *doubtful;	   /* a service whose state is unknown, or NULL */
 	const char *failing_check; /* a track resource that fails wherever it runs, or NULL */
 };
@@ -27,16 +42,19 @@ static bool check_fails_everywhere(const struct problem_list *list,
 static struct service_counts count_services(const struct evidence *evidence,
 					    const struct problem_list *list)
 {
-	struct service_counts counts = {.total = 0};
+	struct service_counts counts = {.unmanaged = 0};
 
 	for (size_t i = 0; i < evidence->state->resource_count; i++) {
 		const struct resource_state *resource = &evidence->state->resources[i];
+		const char *agent = resource->first_instance->agent;
+		const bool is_down = problem_find_outage(list, resource->id);
 
 		if (instance_is_fence_device(resource->first_instance) ||
 		    instances_are_disabled(evidence->cib, resource->first_instance))
 			continue;
-		counts.total++;
-		counts.down += problem_find_outage(list, resource->id) != NULL;
+		tally_add(&counts.all, true, is_down);
+		tally_add(&counts.addresses, agent_manages_address(agent), is_down);
+		tally_add(&counts.web_servers, agent_runs_web_server(agent), is_down);
 		counts.unmanaged += problem_find(list, PROBLEM_UNMANAGED, resource->id, NULL) !=
 				    NULL;
 		if (problem_find(list, PROBLEM_DAEMON_SILENT, resource->id, NULL))
@@ -49,19 +67,20 @@ static struct service_counts count_services(const struct evidence *evidence,
 
 #define SET_VERDICT(list, state, ...)                                                              \
 	((list)->site_state = (state), buf_addf(&(list)->verdict, __VA_ARGS__))
-#define CANNOT_DETERMINE "Cannot determine whether the site is serving"
 
 static void judge_services(const struct evidence *evidence, struct problem_list *list)
 {
 	const struct service_counts services = count_services(evidence, list);
 
-	if (services.down == services.total)
+	if (services.all.down == services.all.total || all_are_down(services.addresses) ||
+	    all_are_down(services.web_servers))
 		SET_VERDICT(list, SITE_NOT_SERVING, "The site is not serving");
-	else if (services.down)
+	else if (services.all.down)
 		SET_VERDICT(
 			list, SITE_PARTLY_SERVING,
 			"The site is serving only in part, if at all: %zu of %zu services %s down",
-			services.down, services.total, services.down == 1 ? "is" : "are");
+			services.all.down, services.all.total,
+			services.all.down == 1 ? "is" : "are");
 	else if (problem_find(list, PROBLEM_CERTIFICATE_EXPIRED, "", NULL))
 		SET_VERDICT(list, SITE_PARTLY_SERVING,
 			    "The site is serving only in part: HTTPS clients reject it");
@@ -78,24 +97,6 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 		SET_VERDICT(list, SITE_SERVING, "The site is serving");
 }
 
-/* Only the local daemons are queried. */
-static void note_unqueried_daemon(const struct evidence *evidence,
-				  const struct resource_state *resource, struct problem_list *list)
-{
-	const char *node = NULL;
-
-	STATE_EACH_INSTANCE(instance, resource) {
-		if (json_object_get(evidence->daemon_statuses, instance->id))
-			return;
-		if (instance->running && daemon_of_instance(instance) != DAEMON_NONE)
-			node = instance->node;
-	}
-	if (node)
-		buf_addf(&list->not_examined,
-			 "Not examined: the daemon of %s; run this command on %s to query it.\n",
-			 resource->id, node);
-}
-
 void reach_verdict(const struct evidence *evidence, struct problem_list *list)
 {
 	const struct cluster_state *state = evidence->state;
@@ -108,6 +109,4 @@ void reach_verdict(const struct evidence *evidence, struct problem_list *list)
 	else
 		judge_services(evidence, list);
 	buf_adds(&list->verdict, evidence->is_saved ? " (in the saved CIB)." : ".");
-	for (size_t i = 0; evidence->daemon_statuses && i < state->resource_count; i++)
-		note_unqueried_daemon(evidence, &state->resources[i], list);
 }

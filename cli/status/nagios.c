@@ -96,22 +96,22 @@ enum nagios_state nagios_print(const struct evidence *evidence, const struct pro
 		[SEVERITY_REVIEW] = NAGIOS_WARNING,  [SEVERITY_ERROR] = NAGIOS_WARNING,
 		[SEVERITY_UNKNOWN] = NAGIOS_UNKNOWN, [SEVERITY_CRITICAL] = NAGIOS_CRITICAL,
 	};
-	const struct problem *unreliable =
-		problem_find_in_range(problems, PROBLEM_STALE_STATE, PROBLEM_NO_DC, "", NULL);
 	const enum nagios_state state = states[problem_list_worst_severity(problems)];
-	const struct nagios_counts counts = nagios_count(evidence, problems);
 	AUTO_BUF struct buf text = BUF_INIT;
+	struct nagios_counts counts;
 
-	if (unreliable)
-		return nagios_print_error(unreliable->text.data, line);
-	if (state == NAGIOS_OK) {
-		buf_addf(&text, "nodes online: %zu, resources serving: %zu, disabled: %zu%s",
+	buf_adds(&text, problems->verdict.data);
+	if (problem_find_in_range(problems, PROBLEM_UNREADABLE, PROBLEM_NO_DC, "", NULL)) {
+		buf_addf(&text, " %s", problems->items[0]->text.data);
+		return nagios_print_error(text.data, line);
+	}
+	counts = nagios_count(evidence, problems);
+	if (state == NAGIOS_OK)
+		buf_addf(&text, " Nodes online: %zu, resources serving: %zu, disabled: %zu%s",
 			 counts.online_nodes, counts.serving, counts.disabled,
 			 state_fencing_enabled(evidence->state) ? "" : ", fencing is off");
-	} else {
-		buf_adds(&text, problems->verdict.data);
+	else
 		nagios_describe_causes(problems, &text);
-	}
 	buf_addf(line, "QUORATE %s - ", names[state]);
 	nagios_append_sanitized(text.data, line);
 	buf_addf(

@@ -67,13 +67,11 @@ static int status_query_and_print(const struct command_line *line)
 	const int r = inspection_run(&inspection, POLLED_INSPECTION_TIMEOUT_MS, &fault);
 
 	if (command_has_option(line, "nagios"))
-		return r ? status_fail_nagios(fault.reason) :
-			   status_write_nagios(nagios_print(&inspection.evidence,
-							    &inspection.problems, &text),
-					       &text);
+		return status_write_nagios(
+			nagios_print(&inspection.evidence, &inspection.problems, &text), &text);
 	if (!r)
 		return status_print(line, &inspection.evidence, &inspection.problems);
-	problems_print_unreadable(r, fault.reason, &text);
+	(void)problems_print(&inspection.problems, &text);
 	(void)fputs(text.data, stderr);
 	return CLI_EXIT_CLUSTER_UNREADABLE;
 }

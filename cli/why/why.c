@@ -85,11 +85,14 @@ static json_t *answer_to_json(const struct inspection *inspection)
 
 static bool is_part_of_answer(const struct inspection *inspection, const struct problem *problem)
 {
-	return problem->why_array != WHY_NONE && problem->why_array != WHY_UNREADY &&
+	const bool is_finding = problem->why_array != WHY_NONE && problem->why_array != WHY_UNREADY;
+	const bool restates_cause = problem->cause && !problem_consequence_label(problem);
+
+	return (is_finding || (problem->severity > SEVERITY_NOTE && !restates_cause)) &&
 	       is_selected(inspection, problem);
 }
 
-/* Prints each cause of the resource's findings with its remedy, and then those findings in full. */
+/* Prints each cause of the resource's problems with its remedy, and then those problems in full. */
 static void print_about_resource(const struct inspection *inspection, struct buf *text)
 {
 	const struct problem *printed_cause = NULL;
@@ -109,7 +112,7 @@ static void print_about_resource(const struct inspection *inspection, struct buf
 			problem_print_line(problem, text);
 	}
 	if (!printed_cause)
-		buf_addf(text, "No problem of %s was found.\n", inspection->resource);
+		problems_print_none(&inspection->problems, text);
 	buf_adds(text, inspection->problems.not_examined.data);
 }
 
@@ -128,28 +131,28 @@ static void print_unready_nodes(const struct inspection *inspection, struct buf 
 	}
 }
 
-static void print_answer(const struct inspection *inspection, struct buf *text)
+static void print_answer(struct inspection *inspection, struct buf *text)
 {
 	const char *limits = describe_limits(inspection);
 
+	if (limits)
+		buf_addf(&inspection->problems.not_examined, "%s\n", limits);
 	if (inspection->resource)
 		print_about_resource(inspection, text);
 	else
 		(void)problems_print(&inspection->problems, text);
-	if (limits)
-		buf_addf(text, "%s\n", limits);
 	print_unready_nodes(inspection, text);
 	if (inspection->resource)
 		findings_print_notes("Moves", &inspection->explanation.move_notes, text);
 }
 
-static int fail_inspection(const struct inspection *inspection, int error, const char *reason)
+static int fail_inspection(const struct inspection *inspection, const char *reason)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
 
 	if (inspection->cib_file || inspection->evidence.state)
 		return fail_cluster_unreadable("quorate", reason);
-	problems_print_unreadable(error, reason, &text);
+	(void)problems_print(&inspection->problems, &text);
 	(void)fputs(text.data, stderr);
 	return CLI_EXIT_CLUSTER_UNREADABLE;
 }
@@ -168,7 +171,7 @@ static int why_command_run(const struct command_line *line)
 	inspection.is_thorough = true;
 	r = inspection_run(&inspection, WHY_COMMAND_TIMEOUT_MS, &fault);
 	if (r)
-		return fail_inspection(&inspection, r, fault.reason);
+		return fail_inspection(&inspection, fault.reason);
 	answer = answer_to_json(&inspection);
 	if (command_has_option(line, "json"))
 		json_dump_and_free(json_incref(answer), JSON_INDENT(2), &text);

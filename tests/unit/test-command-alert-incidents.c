@@ -463,7 +463,8 @@ static void subject_names_the_cause(void)
 	show(ALL, ALERT_DOWN, "ip", "")->is_consequence = true;
 	expect_after(3 * MINUTES, "P");
 	assert_string_equal(cluster->subject, "[shop] PROBLEM: qdevice");
-	assert_true(strstr(cluster->body, "qdevice\n") < strstr(cluster->body, "db\n"));
+	assert_non_null(strstr(cluster->body, "qdevice\n"));
+	assert_null(strstr(cluster->body, "db\n"));
 	/* The cause is worded differently, and then a consequence outlasts it. */
 	sighting_set_texts(cause, "qdevice", "", "reconnecting");
 	pass(2);

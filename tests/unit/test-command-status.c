@@ -247,7 +247,7 @@ static const struct nagios_case {
 	const char *text;
 } nagios_cases[] = {
 	{"n1", "n1", 0,
-	 "QUORATE OK - nodes online: 3, resources serving: 5, disabled: 0 | readable=1;;;0;1 nodes_online=3;;;0;3 resources_serving=5;;;0 resources_down=0;;;0 resources_disabled=0;;;0 failures=0;;;0 failovers_impossible=0;;;0\n"},
+	 "QUORATE OK - The site is serving. Nodes online: 3, resources serving: 5, disabled: 0 | readable=1;;;0;1 nodes_online=3;;;0;3 resources_serving=5;;;0 resources_down=0;;;0 resources_disabled=0;;;0 failures=0;;;0 failovers_impossible=0;;;0\n"},
 	{DB_IP "\"Started\"", DB_IP "\"Stopped\" target_role=\"Stopped\"", 0, "disabled=1;"},
 	{"stonith-enabled=\"true", "stonith-enabled=\"false", 0, "fencing is off"},
 	{"\"3\" online=\"true\" standby=\"false", "\"3\" online=\"true\" standby=\"true", 1,
@@ -278,8 +278,8 @@ static const struct nagios_case {
 	{"\"servers\"", "\"servers\": [], \"other\"", 2, "no real server is available"},
 	{"\"db\": {", "\"db\": \"permission denied\", \"other\": {", 3, "permission denied"},
 	{"n2\", \"role\": \"writer", "n9\", \"role\": \"down", 3, "no status report from n2"},
-	{"<current_dc", "<other", 3, "UNKNOWN - no DC has been elected | readable=0;"},
-	{NULL, NULL, 3, "UNKNOWN - Corosync hangs | readable=0;"},
+	{"<current_dc", "<other", 3, "serving. no DC has been elected | readable=0;"},
+	{NULL, NULL, 3, "serving. Corosync hangs | readable=0;"},
 };
 
 /* Loads a healthy cluster, in whose status `to` replaces `from` unless that is NULL. */
