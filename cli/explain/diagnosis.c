@@ -206,7 +206,8 @@ bool fixes_add_status_command(struct fixes *fixes, const struct resource_state *
 
 void fixes_add_node_start(struct fixes *fixes, const char *node)
 {
-	fixes_add(fixes, FIX_RETURN_TO_SERVICE, "systemctl start pacemaker   # on %s", node);
+	fixes_add(fixes, FIX_RETURN_TO_SERVICE,
+		  "systemctl start pacemaker   # on %s, once it is up", node);
 }
 
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource)

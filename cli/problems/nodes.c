@@ -58,9 +58,8 @@ static void add_offline_node(const struct evidence *evidence, const xmlNode *nod
 	if (xml_attr_is_true(node, "expected_up"))
 		problem = problem_add(list, PROBLEM_NODE_LOST, "", name, "%s was lost", name);
 	else if (is_offline_since_fencing(evidence, name))
-		problem = problem_add(
-			list, PROBLEM_NODE_FENCED, "", name,
-			"%s was fenced, and is still off or has not started the cluster", name);
+		problem = problem_add(list, PROBLEM_NODE_FENCED, "", name,
+				      "%s was fenced and is offline", name);
 	else
 		problem = problem_add(list, PROBLEM_NODE_OFFLINE, "", name, "%s is offline", name);
 	if (xml_attr_equals(node, "type", "member"))

@@ -114,6 +114,7 @@ static void index_problem(struct problem_list *list, struct problem *problem, si
 	if (!positions_of(list, id))
 		(void)json_object_setn_new_nocheck(list->positions_by_resource, id,
 						   (size_t)resource_name_length(id), json_array());
+	problem->position_in_resource = json_array_size(positions_of(list, id));
 	json_append(positions_of(list, id), json_integer((json_int_t)position));
 	problem->position = position;
 }
@@ -186,15 +187,10 @@ bool problem_set_cause(struct problem *problem, struct problem *cause)
 struct problem *problem_next_of(const struct problem_list *list, const char *resource,
 				const struct problem *previous)
 {
-	const json_t *positions = positions_of(list, resource);
+	const json_t *position = json_array_get(positions_of(list, resource),
+						previous ? previous->position_in_resource + 1 : 0);
 
-	for (size_t i = 0; i < json_array_size(positions); i++) {
-		const size_t position = (size_t)json_integer_value(json_array_get(positions, i));
-
-		if (!previous || position > previous->position)
-			return list->items[position];
-	}
-	return NULL;
+	return position ? list->items[json_integer_value(position)] : NULL;
 }
 
 struct problem *problem_find_in_range(const struct problem_list *list, enum problem_kind first,

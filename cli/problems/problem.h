@@ -115,9 +115,10 @@ struct problem {
 	struct buf text;     /* makes sense on its own */
 	struct buf detail;   /* what the row of its resource or node says about it; may be empty */
 	struct fixes remedy; /* its own; see problem_root() */
-	struct problem *cause;	    /* or NULL */
-	enum severity worst_effect; /* of it and its consequences; set by problem_list_sort() */
-	size_t position;	    /* in the list */
+	struct problem *cause;	     /* or NULL */
+	enum severity worst_effect;  /* of it and its consequences; set by problem_list_sort() */
+	size_t position;	     /* in the list */
+	size_t position_in_resource; /* among the problems of its resource */
 };
 
 enum site_state {

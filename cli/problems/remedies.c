@@ -12,7 +12,8 @@ void remedy_add_node_start(const struct evidence *evidence, const char *node, st
 {
 	if (evidence_corosync_setting(evidence, "quorum.device.model"))
 		fixes_add(remedy, FIX_RETURN_TO_SERVICE,
-			  "systemctl start pacemaker corosync-qdevice   # on %s", node);
+			  "systemctl start pacemaker corosync-qdevice   # on %s, once it is up",
+			  node);
 	else
 		fixes_add_node_start(remedy, node);
 }
