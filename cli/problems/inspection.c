@@ -157,6 +157,10 @@ int inspection_finish(struct inspection *inspection, const struct deadline *dead
 	inspection->snapshot.deadline = deadline;
 	if (!inspection->cib_file)
 		collect_live_evidence(inspection, deadline);
+	else if (!inspection->resource)
+		buf_adds(
+			&inspection->problems.not_examined,
+			"Not examined: the daemons, the votes, the certificate, and whether a failover is possible; run quorate status on a node.\n");
 	if (inspection->is_thorough)
 		r = explain_resources(&inspection->snapshot, inspection->resource, fault,
 				      &inspection->explanation);

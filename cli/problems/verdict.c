@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-3-Clause
-/* Whether the site is serving. A service is an enabled resource other than a fence device. */
+/* Whether the site is serving. A service is a resource other than a fence device. */
 
 #include <string.h>
 
@@ -22,7 +22,7 @@ static bool all_are_down(struct tally tally)
 
 struct service_counts {
 	struct tally all, addresses, web_servers;
-	size_t unmanaged;
+	size_t disabled, unmanaged;
 	const char *doubtful;	   /* a service whose state is unknown, or NULL */
 	const char *failing_check; /* a track resource that fails wherever it runs, or NULL */
 };
@@ -47,12 +47,16 @@ static struct service_counts count_services(const struct evidence *evidence,
 	for (size_t i = 0; i < evidence->state->resource_count; i++) {
 		const struct resource_state *resource = &evidence->state->resources[i];
 		const char *agent = resource->first_instance->agent;
-		const bool is_down = problem_find_outage(list, resource->id);
+		const bool is_disabled =
+			instances_are_disabled(evidence->cib, resource->first_instance);
+		const bool is_down = (is_disabled && !resource->running) ||
+				     problem_find_outage(list, resource->id);
 
 		if (instance_is_fence_device(resource->first_instance) ||
-		    instances_are_disabled(evidence->cib, resource->first_instance))
+		    (is_disabled && resource->first_instance->orphaned))
 			continue;
-		tally_add(&counts.all, true, is_down);
+		counts.disabled += is_disabled && !resource->running;
+		tally_add(&counts.all, !is_disabled, is_down);
 		tally_add(&counts.addresses, agent_manages_address(agent), is_down);
 		tally_add(&counts.web_servers, agent_runs_web_server(agent), is_down);
 		counts.unmanaged += problem_find(list, PROBLEM_UNMANAGED, resource->id, NULL) !=
@@ -78,7 +82,7 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 	else if (services.all.down)
 		SET_VERDICT(
 			list, SITE_PARTLY_SERVING,
-			"The site is serving only in part, if at all: %zu of %zu services %s down",
+			"The site is serving only in part, if at all: %zu of %zu enabled services %s down",
 			services.all.down, services.all.total,
 			services.all.down == 1 ? "is" : "are");
 	else if (problem_find(list, PROBLEM_CERTIFICATE_EXPIRED, "", NULL))
@@ -90,6 +94,8 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 	else if (services.doubtful)
 		SET_VERDICT(list, SITE_UNKNOWN, CANNOT_DETERMINE ": the state of %s is unknown",
 			    services.doubtful);
+	else if (services.disabled)
+		SET_VERDICT(list, SITE_SERVING, "The site is serving, except for what is disabled");
 	else if (services.unmanaged)
 		SET_VERDICT(list, SITE_SERVING,
 			    "The site is serving, as far as Pacemaker last saw");

@@ -22,7 +22,11 @@ start_mail_server()
 	# shellcheck disable=SC2016 # for the inner shell
 	lab client -- setsid -f sh -c 'echo $$ >"$0.pid"; exec /usr/bin/python3 -m aiosmtpd --nosetuid \
 		--listen 192.0.2.100:25 --class aiosmtpd.handlers.Mailbox "$0"' "$work/mail" </dev/null >"$work/smtpd.log" 2>&1
-	eventually 30 lab client -- bash -c ': </dev/tcp/192.0.2.100/25'
+	eventually 30 lab client -- bash -c ': </dev/tcp/192.0.2.100/25' || return
+	# The client shares this machine's processes, so the end of the test cluster does not end the server.
+	# shellcheck disable=SC2016 # for the inner shell
+	setsid -f sh -c 'while kill -0 "$1" && kill -0 "$2"; do sleep 1; done; kill -KILL "$2"' sh $$ "$(<"$work/mail.pid")" \
+		</dev/null >/dev/null 2>&1
 }
 
 signal_mail_server()
