@@ -422,7 +422,7 @@ static int cli_refuse_restore_on_target(const struct command_line *line, const c
 
 /* Runs "conflicts --all". This node's store is read directly, so its list is never truncated. */
 static int cli_list_all_nodes(const struct command_line *line, const struct local_daemon *daemon,
-			      const struct rsync_config *config, struct conflicts_command *v)
+			      const struct rsync_config *config, struct conflicts_command v)
 {
 	AUTO_CONFLICT_REPORT struct conflict_report report = {
 		.line = line, .daemon = daemon, .config = config};
@@ -431,9 +431,9 @@ static int cli_list_all_nodes(const struct command_line *line, const struct loca
 	if (status)
 		return status;
 	report.local_is_source = !cli_require_source_role(daemon, NULL);
-	v->report = &report;
+	v.report = &report;
 	return conflict_report_finish(&report,
-				      cli_list_or_restore(config, v) ? v->fault->reason : NULL);
+				      cli_list_or_restore(config, &v) ? v.fault->reason : NULL);
 }
 
 static bool cli_is_valid_timestamp(const char *text)
@@ -504,7 +504,7 @@ static int cli_run_conflicts_or_restore(const struct command_line *line)
 	if (!r)
 		r = config_read(&record, &config, &fault);
 	if (!r && command_has_option(line, "all"))
-		return cli_list_all_nodes(line, &daemon, config, &v);
+		return cli_list_all_nodes(line, &daemon, config, v);
 	if (!r && conflict && !v.to_directory) {
 		r = cli_require_source_role(&daemon, &fault);
 		if (r == -EINVAL)

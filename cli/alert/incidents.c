@@ -417,8 +417,10 @@ static bool explains(const struct incidents *table, const struct alert *cause,
 		    .is_warning) /* during the recovery, or while a node catches up after its return */
 		return !is_older(table, cause->changed_at, RUNS_GRACE) ||
 		       (is_loss && cause->seen_at < table->now);
+	/* A failure of a resource that is down is news if it is a cause of its own. */
 	if (kind == ALERT_FAILURE)
-		return is_same_node || conceals(&cause->last, &problem->last);
+		return is_same_node ||
+		       (problem->last.is_consequence && conceals(&cause->last, &problem->last));
 	/* The other side of a partition that has healed. */
 	return kind <= ALERT_UNREADABLE && is_same_node && !table->blind_runs;
 }

@@ -152,8 +152,11 @@ static enum alert_kind alert_kind_of(const struct problem *problem)
 		return ALERT_BACKUP;
 	case PROBLEM_CONFLICTS:
 		return ALERT_REVIEW;
+	case PROBLEM_INSTANCE_STOPPED: /* the failure behind it is over only when the instance runs again */
+		return problem->cause ? ALERT_DEGRADED : ALERT_KIND_COUNT;
 	case PROBLEM_FAILED: /* an event */
 	case PROBLEM_FAILED_EARLIER:
+	case PROBLEM_REAL_SERVER_DRAINED:
 	case PROBLEM_NO_SERVICE:
 		return ALERT_KIND_COUNT;
 	default:
@@ -180,8 +183,7 @@ static const char *subject_of(const struct problem *problem, enum alert_kind kin
 {
 	if (kind == ALERT_BACKUP)
 		buf_adds(subject, problem->part);
-	else if (problem->kind == PROBLEM_REAL_SERVER_DOWN ||
-		 problem->kind == PROBLEM_REAL_SERVER_DRAINED)
+	else if (problem->kind == PROBLEM_REAL_SERVER_DOWN)
 		buf_addf(subject, "%s %s", problem->resource, problem->part);
 	else if (*problem->resource)
 		buf_adds(subject, problem->resource);

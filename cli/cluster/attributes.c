@@ -18,8 +18,10 @@ const char *rule_node_attribute(const xmlNode *element)
 const char *attribute_publisher(const struct cib *cib, const char *attribute)
 {
 	CIB_EACH_PRIMITIVE(primitive, cib) {
-		const char *named = cib_parameter(cib, primitive, "attribute") ?:
-					    cib_parameter(cib, primitive, "reader_attribute");
+		const char *named =
+			resource_has_agent(primitive, "ocf:quorate:mysql") ?
+				(cib_parameter(cib, primitive, "reader_attribute") ?: "readable") :
+				cib_parameter(cib, primitive, "attribute");
 
 		if (!strcmp(named ?: "", attribute) ||
 		    word_is_in(skip_prefix(attribute, primitive->id) ?: "", "-current -unready"))

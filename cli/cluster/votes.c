@@ -56,6 +56,8 @@ struct votes votes_parse(const char *text)
 	for (char *rest = copy, *line; (line = strsep(&rest, "\n"));)
 		if (starts_with(line, "Flags:"))
 			votes.uses_tie_breaker = word_is_in("AutoTieBreaker", line);
+		else if (starts_with(line, "Quorate:"))
+			votes.lacks_quorum = word_is_in("No", line);
 		else
 			add_member(&votes, line);
 	return votes;

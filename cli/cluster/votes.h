@@ -14,6 +14,7 @@ struct deadline;
 struct votes {
 	long long expected, total, quorum;
 	long long device_votes; /* those of a quorum device that `total` includes */
+	bool lacks_quorum;	/* Corosync learns that before Pacemaker does */
 	bool uses_tie_breaker;
 	long long tie_breaker_id; /* the node whose half of the votes keeps quorum */
 	struct member_votes {

@@ -100,6 +100,15 @@ static void add_degraded_result(const struct evidence *evidence, const char *id,
 	problem->why_array = WHY_NONE;
 }
 
+static bool is_blocked_on(const struct cluster_state *state, const char *id, const char *node)
+{
+	STATE_EACH_INSTANCE(instance, state_find_resource(state, id))
+		if (xml_attr_is_true(instance->element, "blocked") &&
+		    !strcmp(instance->node ?: "", node))
+			return true;
+	return false;
+}
+
 static void add_failure(const struct cluster_state *state, const char *id, const xmlNode *failure,
 			struct problem_list *list)
 {
@@ -113,6 +122,10 @@ static void add_failure(const struct cluster_state *state, const char *id, const
 			    has_recovered ? ", and runs there again" : "", task, reason);
 	AUTO_FREE char *resource = xstrdup(id);
 
+	if (is_blocked_on(state, id, node))
+		buf_adds(&problem->text, "; recovery is blocked until the failure is cleaned up");
+	else if (number_in(failure, "exitcode") == OCF_ERR_CONFIGURED && !has_recovered)
+		buf_adds(&problem->text, "; its configuration is invalid, so no node may start it");
 	problem_set_detail(problem, "%s", reason);
 	problem_set_part(problem, task);
 	resource[strcspn(resource, ":")] = '\0';
@@ -194,22 +207,22 @@ static void find_rejected_parameters(const struct cluster_state *state,
 				     struct problem_list *list)
 {
 	AUTO_JSON json_t *nodes_by_report = json_object();
-	const char *report;
-	json_t *nodes;
 
 	XML_EACH(node, state_section(state, "nodes"), "node") {
 		const char *name = xml_attr_or_empty(node, "name");
 		AUTO_BUF struct buf names = BUF_INIT;
+		const char *report = state_resource_node_attr(state, name, primitive->id,
+							      REJECTED_ATTRIBUTE_SUFFIX);
 
-		report = state_resource_node_attr(state, name, primitive->id,
-						  REJECTED_ATTRIBUTE_SUFFIX);
 		if (!report)
 			continue;
 		buf_addf(&names, "%s %s", json_string_or_empty(nodes_by_report, report), name);
 		json_put(nodes_by_report, report, json_sanitized_string(names.data));
 	}
-	json_object_foreach(nodes_by_report, report, nodes)
-		add_rejected_parameters(primitive, json_string_value(nodes), report, list);
+	for (void *at = json_object_iter(nodes_by_report); at;
+	     at = json_object_iter_next(nodes_by_report, at))
+		add_rejected_parameters(primitive, json_string_value(json_object_iter_value(at)),
+					json_object_iter_key(at), list);
 }
 
 static void find_published_problem(const struct evidence *evidence, const char *node,

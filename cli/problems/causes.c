@@ -132,6 +132,14 @@ static struct problem *find_blamed_problem(const struct linker *linker,
 		       find_own_obstacle(linker, id, NULL);
 }
 
+static bool has_instance_on(const struct linker *linker, const char *id, const char *node)
+{
+	STATE_EACH_INSTANCE(instance, state_find_resource(linker->evidence->state, id))
+		if (!strcmp(instance->node ?: "", node))
+			return true;
+	return false;
+}
+
 /* Returns the problem that the finding explains, which is new unless Pacemaker's state has shown it already. */
 static struct problem *adopt_finding(struct linker *linker, const struct finding *finding,
 				     enum problem_kind kind)
@@ -144,6 +152,9 @@ static struct problem *adopt_finding(struct linker *linker, const struct finding
 						id, NULL);
 	else if (!strcmp(finding->rule_name, "multiple-active"))
 		problem = problem_find(linker->list, PROBLEM_MULTIPLE_ACTIVE, id, NULL);
+	else if (kind == PROBLEM_INSTANCE_FINDING && finding->blamed_node &&
+		 !has_instance_on(linker, id, finding->blamed_node))
+		kind = PROBLEM_INSTANCE_STOPPED;
 	if (!problem)
 		problem = problem_add(linker->list, kind, id, finding->blamed_node ?: "", "%s", "");
 	if (kind == PROBLEM_INSTANCE_FINDING)
@@ -284,6 +295,51 @@ static struct problem *find_missing_primary(const struct linker *linker,
 		       NULL;
 }
 
+/* Returns the primary's own fault, which accounts for a replica that cannot replicate from it; or NULL. */
+static struct problem *find_fault_of_primary(const struct linker *linker, const char *id)
+{
+	STATE_EACH_INSTANCE(instance, state_find_resource(linker->evidence->state, id)) {
+		struct problem *fault =
+			instance->promoted ?
+				problem_find_in_range(linker->list, PROBLEM_DEGRADED,
+						      PROBLEM_UNHEALTHY, id, instance->node) :
+				NULL;
+
+		if (fault && problem_find(linker->list, PROBLEM_NO_WRITES, id, instance->node))
+			return fault;
+	}
+	return NULL;
+}
+
+/* Returns the outage of a resource that this one follows, and whose recovery its start therefore awaits; or NULL. */
+static struct problem *find_awaited_recovery(const struct linker *linker, const char *id)
+{
+	const struct cib *cib = linker->evidence->cib;
+	AUTO_FREE bool *followed = followed_primitives(cib, &linker->links, id);
+	struct problem *found = NULL;
+
+	for (size_t i = 0; !found && i < cib->primitive_count; i++)
+		if (followed[i])
+			found = problem_find(linker->list, PROBLEM_DOWN, cib->primitives[i].id,
+					     NULL);
+	return found;
+}
+
+static struct problem *find_cause_of_inactivity(const struct linker *linker,
+						const struct problem *problem)
+{
+	const char *id = problem->resource;
+
+	if (!strcmp(problem->code, "unmanaged"))
+		return problem_find(linker->list, PROBLEM_UNMANAGED, id, NULL);
+	if (!strcmp(problem->code, "starting"))
+		return find_awaited_recovery(linker, id);
+	/* The scheduler's explanation would have blamed a failure that matters. */
+	return word_is_in(problem->code, "inactive unexplained") ?
+		       problem_find(linker->list, PROBLEM_FAILED, id, NULL) :
+		       NULL;
+}
+
 static struct problem *find_cause_of_report(const struct linker *linker,
 					    const struct problem *report)
 {
@@ -295,6 +351,8 @@ static struct problem *find_cause_of_report(const struct linker *linker,
 		return find_missing_real_server(linker, primitive);
 	if (daemon_agent_of(agent) == DAEMON_MYSQL && legacy_concerns_replica(report->detail.data))
 		return find_missing_peer(linker, report);
+	if (legacy_concerns_primary(report->detail.data))
+		return find_fault_of_primary(linker, report->resource);
 	if (!strcmp(agent, "ocf:quorate:track") &&
 	    strstr(cib_parameter(linker->evidence->cib, primitive, "script") ?: "", "/check-web"))
 		return find_web_server_problem(linker, report->node);
@@ -362,9 +420,7 @@ static struct problem *find_cause(const struct linker *linker, const struct prob
 				   NULL;
 	case PROBLEM_DOWN:
 	case PROBLEM_DEVICE_STOPPED:
-		if (!strcmp(problem->code, "unmanaged"))
-			return problem_find(list, PROBLEM_UNMANAGED, problem->resource, NULL);
-		return problem_find(list, PROBLEM_FAILED, problem->resource, NULL);
+		return find_cause_of_inactivity(linker, problem);
 	case PROBLEM_BACKUP_OVERDUE:
 		return problem_find(list, PROBLEM_BACKUP_FAILED, "", NULL);
 	default:

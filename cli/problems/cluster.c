@@ -229,7 +229,7 @@ void find_cluster_problems(const struct evidence *evidence, struct problem_list 
 	const struct cluster_state *state = evidence->state;
 
 	find_unreliable_state(evidence, list);
-	if (state->dc && !state->has_quorum)
+	if (state->dc && (!state->has_quorum || evidence->votes.lacks_quorum))
 		add_lack_of_quorum(evidence, list);
 	else if (!state->stale_reason)
 		find_missing_votes(evidence, list);

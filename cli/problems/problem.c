@@ -57,6 +57,7 @@ static const struct problem_traits {
 	[PROBLEM_MULTIPLE_ACTIVE] =	 {"multiple-active",	  SEVERITY_ERROR,    PLACE_RESOURCE, WHY_NONE,	    NULL},
 	[PROBLEM_INSTANCE] =		 {"instance",		  SEVERITY_ERROR,    PLACE_RESOURCE, WHY_NONE,	    NULL},
 	[PROBLEM_INSTANCE_FINDING] =	 {"instance",		  SEVERITY_NOTE,     PLACE_NONE,     WHY_INSTANCES, NULL},
+	[PROBLEM_INSTANCE_STOPPED] =	 {"instance",		  SEVERITY_NOTE,     PLACE_NONE,     WHY_INSTANCES, "stays stopped there"},
 	[PROBLEM_STOPPING] =		 {"stopping",		  SEVERITY_NOTE,     PLACE_NONE,     WHY_STOPPING,  "about to stop"},
 	[PROBLEM_REAL_SERVER_DOWN] =	 {"real-server-down",	  SEVERITY_WARNING,  PLACE_RESOURCE, WHY_NONE,	    "degraded"},
 	[PROBLEM_REAL_SERVER_DRAINED] =	 {"real-server-drained",  SEVERITY_WARNING,  PLACE_RESOURCE, WHY_NONE,	    "degraded"},

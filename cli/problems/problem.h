@@ -67,6 +67,7 @@ enum problem_kind {
 	PROBLEM_MULTIPLE_ACTIVE,
 	PROBLEM_INSTANCE,	  /* Pacemaker shows an instance in an abnormal state */
 	PROBLEM_INSTANCE_FINDING, /* the scheduler's view of such an instance */
+	PROBLEM_INSTANCE_STOPPED, /* of a clone, by a failure */
 	PROBLEM_STOPPING,
 	PROBLEM_REAL_SERVER_DOWN,
 	PROBLEM_REAL_SERVER_DRAINED,

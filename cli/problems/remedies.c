@@ -60,7 +60,6 @@ void remedy_add_for_report(const struct evidence *evidence, struct problem *repo
 		if (!fixes_add_status_command(remedy, resource, report->node))
 			fixes_add(
 				remedy, FIX_OTHER,
-				"# correct this on %s; the cluster then recovers without a command",
-				report->node);
+				"# correct the cause; the cluster then recovers without a command");
 	}
 }

@@ -63,7 +63,8 @@ void problem_print_consequences(const struct problem_list *list, const struct pr
 	const bool has_outage = worst && worst->cause && worst->severity == SEVERITY_CRITICAL;
 
 	for (size_t i = cause->position + 1; i < list->count && list->items[i]->cause; i++)
-		if (!has_outage || list->items[i]->severity == SEVERITY_CRITICAL)
+		if (!has_outage || list->items[i]->severity == SEVERITY_CRITICAL ||
+		    list->items[i]->kind == cause->kind)
 			group_consequence(list->items[i], cause, names_by_label);
 	for (void *at = json_object_iter(names_by_label); at;
 	     at = json_object_iter_next(names_by_label, at)) {
@@ -81,17 +82,26 @@ void problems_print_none(const struct problem_list *list, struct buf *text)
 
 bool problems_print(const struct problem_list *list, struct buf *text)
 {
+	AUTO_BUF struct buf pending_remedy = BUF_INIT;
 	bool has_problem = false;
 
 	buf_addf(text, "%s\n", list->verdict.data);
 	PROBLEMS_EACH(problem, list) {
+		AUTO_BUF struct buf remedy = BUF_INIT;
+
 		if (!problem_is_stated(problem))
 			continue;
+		/* Successive causes with the same remedy share it. */
+		fixes_print(&problem->remedy, &remedy);
+		if (strcmp(remedy.data, pending_remedy.data) != 0)
+			buf_adds(text, pending_remedy.data);
+		buf_clear(&pending_remedy);
+		buf_adds(&pending_remedy, remedy.data);
 		problem_print_line(problem, text);
 		problem_print_consequences(list, problem, text);
-		fixes_print(&problem->remedy, text);
 		has_problem = true;
 	}
+	buf_adds(text, pending_remedy.data);
 	if (!has_problem)
 		problems_print_none(list, text);
 	buf_adds(text, list->not_examined.data);

@@ -74,7 +74,7 @@ static void nagios_describe_causes(const struct problem_list *problems, struct b
 		AUTO_BUF struct buf consequences = BUF_INIT;
 		const char *before = " (";
 
-		if (problem->cause || problem->worst_effect == SEVERITY_NOTE)
+		if (!problem_is_stated(problem))
 			continue;
 		buf_addf(text, " %s", problem->text.data);
 		problem_print_consequences(problems, problem, &consequences);
@@ -106,12 +106,11 @@ enum nagios_state nagios_print(const struct evidence *evidence, const struct pro
 		return nagios_print_error(text.data, line);
 	}
 	counts = nagios_count(evidence, problems);
+	nagios_describe_causes(problems, &text);
 	if (state == NAGIOS_OK)
 		buf_addf(&text, " Nodes online: %zu, resources serving: %zu, disabled: %zu%s",
 			 counts.online_nodes, counts.serving, counts.disabled,
 			 state_fencing_enabled(evidence->state) ? "" : ", fencing is off");
-	else
-		nagios_describe_causes(problems, &text);
 	buf_addf(line, "QUORATE %s - ", names[state]);
 	nagios_append_sanitized(text.data, line);
 	buf_addf(

@@ -349,7 +349,7 @@ static json_t *item_text(struct status_screen *screen, const json_t *summary,
 	return exit_if_alloc_failed(json_string_nocheck(buf_text_or_exit(&text)));
 }
 
-/* In a compact table, the failures or notices that are problems share one row, because the text above lists them. */
+/* In a compact table, the failures or notices that are problems share one row, because the text above lists them. Fail counts are omitted. */
 static void print_rows(struct status_screen *screen, const json_t *summary,
 		       const struct screen_section *list)
 {
@@ -371,7 +371,8 @@ static void print_rows(struct status_screen *screen, const json_t *summary,
 		const bool healthy = json_get_bool(item, "healthy");
 		AUTO_JSON json_t *text = NULL;
 
-		if (folds_problems && !healthy)
+		if (folds_problems &&
+		    (!healthy || starts_with(json_string_or_empty(item, "text"), "fail count on ")))
 			continue;
 		text = item_text(screen, summary, list, item);
 		print_status_row(screen, json_string_or_empty(item, list->name_json_key),

@@ -108,7 +108,7 @@ static void print_about_resource(const struct inspection *inspection, struct buf
 			fixes_print(&cause->remedy, text);
 			printed_cause = cause;
 		}
-		if (problem != cause)
+		if (!strstr(text->data, problem->text.data))
 			problem_print_line(problem, text);
 	}
 	if (!printed_cause)

@@ -477,6 +477,17 @@ static void subject_names_the_cause(void)
 	assert_string_equal(cluster->subject, "[shop] RESOLVED: qdevice (and 1 more)");
 }
 
+static void new_cause_of_an_open_outage_is_news(void)
+{
+	show(ALL, ALERT_DOWN, "db", "");
+	expect_after(3 * MINUTES, "P");
+	happen(ALERT_FAILURE, "db", one);
+	expect_after(3 * MINUTES, "PP");
+	happen(ALERT_FAILURE, "db", other);
+	cluster->facts[cluster->fact_count - 1].sighting.is_consequence = true;
+	expect_after(3 * MINUTES, "PP");
+}
+
 static void long_messages_are_shortened(void)
 {
 	AUTO_BUF struct buf text = BUF_INIT;
@@ -751,6 +762,7 @@ int main(void)
 		STORY(only_one_node_can_send),
 		STORY(minor_problems_hide_nothing),
 		STORY(open_loss_hides_nothing),
+		STORY(new_cause_of_an_open_outage_is_news),
 		STORY(problem_returns_within_an_open_incident),
 		STORY(outage_resolves_no_warning),
 		STORY(partition_with_mail_on_both_sides),

@@ -175,6 +175,15 @@ static void test_names_who_lacks_the_vote_of_the_quorum_device(void **state)
 	assert_null(problem_find(&healthy.problems, PROBLEM_VOTES_MISSING, "", NULL));
 }
 
+static void test_corosync_reveals_a_lack_of_quorum_before_pacemaker(void **state)
+{
+	AUTO_SCENE scene = {.daemons = NULL};
+
+	diagnose(&scene, NULL, "", "Quorate:          No\n");
+	assert_int_equal(scene.problems.site_state, SITE_UNKNOWN);
+	expect_in_text(&scene, "\nno-quorum: n1 has no quorum\n");
+}
+
 static void test_problem_never_causes_itself(void **state)
 {
 	AUTO_PROBLEM_LIST struct problem_list list = PROBLEM_LIST_INIT;
@@ -194,6 +203,7 @@ int main(void)
 		cmocka_unit_test(test_list_is_ordered_has_remedies_and_agrees_with_the_status),
 		cmocka_unit_test(test_real_server_is_blamed_on_a_node_only_if_it_runs_there),
 		cmocka_unit_test(test_names_who_lacks_the_vote_of_the_quorum_device),
+		cmocka_unit_test(test_corosync_reveals_a_lack_of_quorum_before_pacemaker),
 		cmocka_unit_test(test_problem_never_causes_itself),
 	};
 
