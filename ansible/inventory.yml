@@ -38,5 +38,5 @@ quorate:
     # quorate_certificate_key: "{{ lookup('file', inventory_dir ~ '/site.key') }}"
 
     # Daily backups to another machine; see docs/operations/backup-and-restore.md.
-    # quorate_backup_repository: sftp:backup@backup.example:site
+    # quorate_backup_repository: sftp:site-backup@backup.example:site
     # quorate_backup_password: "{{ lookup('file', inventory_dir ~ '/backup.secret') }}"

@@ -16,9 +16,14 @@ const char *legacy_degraded_code(const char *text)
 	return strstr(text, "which a failover needs") ? DEGRADED_CREDENTIALS : NULL;
 }
 
+bool legacy_says_commits_stall(const char *text)
+{
+	return starts_with(text, "commits are stalled");
+}
+
 bool legacy_concerns_replica(const char *text)
 {
-	return starts_with(text, "no replica is in sync") ||
+	return starts_with(text, "no replica is in sync") || legacy_says_commits_stall(text) ||
 	       (starts_with(text, "node ") && strstr(text, " is not in sync"));
 }
 

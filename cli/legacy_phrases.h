@@ -17,6 +17,9 @@ bool legacy_concerns_primary(const char *text);
 bool legacy_concerns_real_servers(const char *text);
 bool legacy_concerns_quorum(const char *text);
 
+/* Returns whether a primary reports in RESOURCE-degraded that its commits wait for a replica. */
+bool legacy_says_commits_stall(const char *text);
+
 enum requested_action {
 	REQUESTS_NOTHING,
 	REQUESTS_APPLIER_START, /* START REPLICA SQL_THREAD */

@@ -307,6 +307,7 @@ static void apply_sighting(struct incidents *table, struct alert *problem,
 	if (!problem->is_headline)
 		memcpy(problem->last.text, sighting->text, sizeof(problem->last.text));
 	problem->last.is_consequence = sighting->is_consequence;
+	problem->last.is_unexpected = sighting->is_unexpected;
 	problem->last.happened_at = MAX(problem->last.happened_at, event);
 	problem->is_seen_here = problem->is_present = true;
 	problem->seen_at = table->now;
@@ -388,7 +389,8 @@ static void update_grace_periods(struct incidents *table, enum cluster_view view
 static void count_sighting(struct incidents *table, struct alert *problem, enum cluster_view view)
 {
 	const enum alert_kind kind = problem->last.kind;
-	const bool is_expected = kinds[kind].is_warning && table->now < table->planned_until;
+	const bool is_expected = kinds[kind].is_warning && !problem->last.is_unexpected &&
+				 table->now < table->planned_until;
 
 	if (!problem->is_seen_here || alert_phase(problem) != PHASE_IDLE)
 		return;

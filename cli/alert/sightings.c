@@ -8,6 +8,7 @@
 #include "base/num.h"
 #include "base/text.h"
 #include "cli/fencing/fencing.h"
+#include "cli/legacy_phrases.h"
 #include "cli/timeline/events.h"
 #include "command/memory.h"
 
@@ -202,13 +203,26 @@ static const char *node_of(const struct problem *problem, enum alert_kind kind,
 	return kind == ALERT_DOWN || problem->kind == PROBLEM_UNMANAGED ? "" : problem->node;
 }
 
+/* Returns whether an agent on a working node reports a fault of its own, while another node is out of service. */
+static bool is_unrelated_to_planned_work(const struct problem_list *problems,
+					 const struct problem *problem)
+{
+	const struct problem *planned = problem_find_in_range(problems, PROBLEM_NODE_OFFLINE,
+							      PROBLEM_NODE_MAINTENANCE, "", NULL);
+
+	return planned && problem->kind == PROBLEM_DEGRADED && !problem->cause &&
+	       strcmp(problem->node, planned->node) != 0 &&
+	       !legacy_concerns_real_servers(problem->detail.data);
+}
+
 /* Every text names the cause, because a consequence may be the only news in a message. */
-static void add_problem(struct observation *observation, const struct problem *problem,
-			enum alert_kind kind, const char *local_node)
+static void add_problem(struct observation *observation, const struct problem_list *problems,
+			const struct problem *problem, enum alert_kind kind, const char *local_node)
 {
 	AUTO_BUF struct buf buffer = BUF_INIT, text = BUF_INIT;
 	const char *subject = subject_of(problem, kind, &buffer);
 	const char *node = node_of(problem, kind, local_node);
+	struct sighting *sighting;
 
 	if (is_sighted(observation, kind, subject, node))
 		return;
@@ -220,9 +234,10 @@ static void add_problem(struct observation *observation, const struct problem *p
 		buf_addf(&text, "no node could take over %s: ", problem->resource);
 	else if (problem->cause)
 		buf_addf(&text, "%s; cause: ", problem->text.data);
-	observation_add(observation, kind, subject, node, "%s%s", text.data,
-			problem_root(problem)->text.data)
-		->is_consequence = problem->cause != NULL;
+	sighting = observation_add(observation, kind, subject, node, "%s%s", text.data,
+				   problem_root(problem)->text.data);
+	sighting->is_consequence = problem->cause != NULL;
+	sighting->is_unexpected = is_unrelated_to_planned_work(problems, problem);
 }
 
 static enum cluster_view view_of(const struct problem_list *problems)
@@ -255,7 +270,7 @@ void observation_add_problems(struct observation *observation, const struct evid
 
 		if (kind != ALERT_KIND_COUNT &&
 		    !is_expected(observation, evidence, problems, problem))
-			add_problem(observation, problem, kind, evidence->local_node);
+			add_problem(observation, problems, problem, kind, evidence->local_node);
 		/* Otherwise the earlier warning would appear to be resolved. */
 		if (kind == ALERT_CERTIFICATE_EXPIRED)
 			observation_add(observation, ALERT_CERTIFICATE_EXPIRING, "", problem->node,

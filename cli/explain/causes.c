@@ -19,9 +19,10 @@
 
 #define FIX_SIMULATIONS_MAX 8
 
-/* Reports the devices for that node whose own operations have failed. */
+/* Reports the devices for that node whose own operations have failed. The errors of a failed fencing say more. */
 static void append_failed_fence_devices(const struct cib *cib, const struct cluster_state *state,
-					const char *node, struct findings *findings)
+					const char *node, bool has_errors,
+					struct findings *findings)
 {
 	CIB_EACH_PRIMITIVE(device, cib) {
 		const xmlNode *failure = device_can_fence(cib, device, node) ?
@@ -30,10 +31,11 @@ static void append_failed_fence_devices(const struct cib *cib, const struct clus
 
 		if (!failure)
 			continue;
-		findings_append_text(findings, "; fence device %s failed on %s (%s: %s)",
-				     device->id, xml_attr_or_empty(failure, "node"),
-				     xml_attr_or_empty(failure, "task"),
-				     state_failure_reason(failure));
+		if (!has_errors)
+			findings_append_text(findings, "; fence device %s failed on %s (%s: %s)",
+					     device->id, xml_attr_or_empty(failure, "node"),
+					     xml_attr_or_empty(failure, "task"),
+					     state_failure_reason(failure));
 		findings_add_fix(
 			findings,
 			"crm_resource --cleanup --resource %s   # after repairing the device",
@@ -73,7 +75,7 @@ void append_fencing_advice(const struct cib *cib, const struct cluster_state *st
 		findings_append_text(findings, "; %s", fencing_describe_failure(failure, &text));
 	else
 		findings_add_fix(findings, "stonith_admin --history %s --verbose", node);
-	append_failed_fence_devices(cib, state, node, findings);
+	append_failed_fence_devices(cib, state, node, json_at(failure, "errors[0]"), findings);
 	if (!cib_any_fence_device(cib) &&
 	    !cib_parse_bool(cib_option(cib, "have-watchdog"), false)) {
 		findings_append_text(findings, "; no fence device is configured");

@@ -246,9 +246,8 @@ static struct problem *find_real_server_obstacle(const struct linker *linker,
 
 	if (!node || (found && found->kind != PROBLEM_NODE_MAINTENANCE))
 		return found;
-	return find_web_server_problem(linker, node) ?:
-		       check			     ? find_obstacle(linker, check, node, 0) :
-						       NULL;
+	found = find_web_server_problem(linker, node);
+	return found || !check ? found : find_obstacle(linker, check, node, 0);
 }
 
 /* Only the balancer's own node knows which real servers are down. Elsewhere the configured ones are examined. */
@@ -383,6 +382,17 @@ static struct problem *find_cause_of_daemon_report(const struct linker *linker,
 			       find_missing_peer(linker, report);
 }
 
+/* Returns an unclean node that waits for the failed device. Its problem names the device, and includes the remedy. */
+static struct problem *find_node_awaiting_device(const struct linker *linker,
+						 const struct cib_primitive *device)
+{
+	PROBLEMS_EACH_OF(problem, linker->list, "")
+		if (problem->kind == PROBLEM_NODE_UNCLEAN &&
+		    device_can_fence(linker->evidence->cib, device, problem->node))
+			return problem;
+	return NULL;
+}
+
 static struct problem *find_cause(const struct linker *linker, const struct problem *problem)
 {
 	const struct problem_list *list = linker->list;
@@ -421,6 +431,8 @@ static struct problem *find_cause(const struct linker *linker, const struct prob
 	case PROBLEM_DOWN:
 	case PROBLEM_DEVICE_STOPPED:
 		return find_cause_of_inactivity(linker, problem);
+	case PROBLEM_FAILED:
+		return primitive ? find_node_awaiting_device(linker, primitive) : NULL;
 	case PROBLEM_BACKUP_OVERDUE:
 		return problem_find(list, PROBLEM_BACKUP_FAILED, "", NULL);
 	default:

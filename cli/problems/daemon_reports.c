@@ -5,6 +5,7 @@
 
 #include "cli/daemons.h"
 #include "cli/explain/diagnosis.h"
+#include "cli/legacy_phrases.h"
 #include "cli/problems/finders.h"
 #include "cli/problems/real_servers.h"
 #include "command/json_members.h"
@@ -127,6 +128,14 @@ static void find_replication_problems(const struct daemon_report *daemon)
 			RSYNC_EXPOSURE_LIMIT_S);
 }
 
+static bool commits_stall(const struct daemon_report *daemon, const char *node)
+{
+	const struct problem *report =
+		problem_find(daemon->list, PROBLEM_DEGRADED, daemon->id, node);
+
+	return report && legacy_says_commits_stall(report->detail.data);
+}
+
 /* Returns the node of a primary that does not accept writes, if no other may; otherwise NULL. */
 static const char *find_unwritable_primary(const struct daemon_report *daemon)
 {
@@ -140,7 +149,8 @@ static const char *find_unwritable_primary(const struct daemon_report *daemon)
 			continue;
 		if (!report ||
 		    (json_member_equals(report, "role", "writer") &&
-		     !json_get_bool(report, "stale") && !mysql_node_cannot_commit(report)))
+		     !json_get_bool(report, "stale") && !mysql_node_cannot_commit(report) &&
+		     !commits_stall(daemon, instance->node)))
 			return NULL;
 		node = instance->node;
 	}

@@ -103,6 +103,20 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 		SET_VERDICT(list, SITE_SERVING, "The site is serving");
 }
 
+/* An unfenced node may be serving out of sight, and a database does not continue without it. */
+static void qualify_for_lost_node(const struct evidence *evidence, struct problem_list *list)
+{
+	const struct problem *lost = problem_find(list, PROBLEM_NODE_UNCLEAN, "", NULL);
+
+	if (!lost || list->site_state == SITE_UNKNOWN ||
+	    xml_attr_is_true(state_find_node(evidence->state, lost->node), "online"))
+		return;
+	if (list->site_state == SITE_SERVING)
+		buf_addf(&list->verdict, ", but writes may wait until %s is fenced", lost->node);
+	else if (lost->worst_effect == SEVERITY_CRITICAL)
+		buf_addf(&list->verdict, ", unless %s is still running", lost->node);
+}
+
 void reach_verdict(const struct evidence *evidence, struct problem_list *list)
 {
 	const struct cluster_state *state = evidence->state;
@@ -114,5 +128,6 @@ void reach_verdict(const struct evidence *evidence, struct problem_list *list)
 			    CANNOT_DETERMINE "; run this command on another node");
 	else
 		judge_services(evidence, list);
+	qualify_for_lost_node(evidence, list);
 	buf_adds(&list->verdict, evidence->is_saved ? " (in the saved CIB)." : ".");
 }

@@ -291,7 +291,7 @@ static bool is_repetition(struct status_screen *screen, const char *sentence)
 }
 
 /*
- * Removes from the item what the text above it has stated. The reason of a failover is shared through its row instead. A
+ * Removes from the item what the text above it has stated. print_failover_rows() handles the reason of a failover. A
  * compact table also omits the details of the consequences.
  */
 static void omit_repetitions(struct status_screen *screen, json_t *item)
@@ -363,7 +363,7 @@ static void print_rows(struct status_screen *screen, const json_t *summary,
 		const char *name = json_string_or_empty(item, list->name_json_key);
 
 		if (!json_get_bool(item, "healthy") && json_add_to_set(folded, name))
-			buf_addf(&names, "%s%s", names.length ? " " : "", name);
+			buf_addf(&names, "%s%s", names.length ? "," : "", name);
 	}
 	if (names.length)
 		print_status_row(screen, names.data, "see above", true);
@@ -380,7 +380,7 @@ static void print_rows(struct status_screen *screen, const json_t *summary,
 	}
 }
 
-/* Services that cannot fail over for the same reason share a row. In a compact table, all with the same text do. */
+/* In a compact table, the services with the same text share a row. Otherwise only an obstacle is not repeated. */
 static void print_failover_rows(struct status_screen *screen, const json_t *summary,
 				const struct screen_section *list)
 {
@@ -401,14 +401,18 @@ static void print_failover_rows(struct status_screen *screen, const json_t *summ
 		const char *text = json_string_value(json_array_get(texts, i));
 		const long long count = json_get_integer(services_by_text, text);
 		const bool healthy = json_get_bool(service, "healthy");
+		const bool is_first = json_add_to_set(printed, text);
 		char name[32];
 
 		(void)snprintf(name, sizeof(name), "%lld services", count);
-		if (count == 1 || (healthy && !screen->is_compact))
-			print_status_row(screen, json_string_or_empty(service, "resource"), text,
-					 !healthy);
-		else if (json_add_to_set(printed, text))
-			print_status_row(screen, name, text, !healthy);
+		if (count > 1 && screen->is_compact) {
+			if (is_first)
+				print_status_row(screen, name, text, !healthy);
+			continue;
+		}
+		if (!is_first && !healthy && json_is_false(json_object_get(service, "possible")))
+			text = "no node could take over: see above";
+		print_status_row(screen, json_string_or_empty(service, "resource"), text, !healthy);
 	}
 }
 

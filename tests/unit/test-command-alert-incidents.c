@@ -332,6 +332,15 @@ static void planned_work_is_silent(void)
 	expect_after(5 * MINUTES, "");
 }
 
+static void unrelated_fault_during_planned_work(void)
+{
+	show(ALL, ALERT_PLANNED, "", names[one]);
+	show(ALL, ALERT_NO_FAILOVER, "www", "");
+	expect_after(10 * MINUTES, "");
+	show(ALL, ALERT_DEGRADED, "db", names[other])->is_unexpected = true;
+	expect_after(4 * MINUTES, "P");
+}
+
 static void outage_during_planned_work(void)
 {
 	show(ALL, ALERT_PLANNED, "", names[one]);
@@ -769,6 +778,7 @@ int main(void)
 		STORY(partition_without_mail_in_the_minority),
 		STORY(planned_work_is_silent),
 		STORY(outage_during_planned_work),
+		STORY(unrelated_fault_during_planned_work),
 		STORY(unmanaging_resolves_no_outage),
 		STORY(slow_start_is_silent_until_the_grace_period_ends),
 		STORY(forgotten_standby),
