@@ -412,8 +412,8 @@ static bool explains(const struct incidents *table, const struct alert *cause,
 	const bool is_loss = cause->last.kind == ALERT_NODE_LOST;
 	const bool is_same_node = is_loss && !strcmp(cause->last.node, problem->last.node);
 
-	if (alert_phase(cause) != PHASE_REPORTED || cause->last.kind > ALERT_FAILURE ||
-	    is_older(table, cause->seen_at, RUNS_SETTLE))
+	if (problem->last.is_unexpected || alert_phase(cause) != PHASE_REPORTED ||
+	    cause->last.kind > ALERT_FAILURE || is_older(table, cause->seen_at, RUNS_SETTLE))
 		return false;
 	if (kinds[kind]
 		    .is_warning) /* during the recovery, or while a node catches up after its return */

@@ -60,7 +60,7 @@ struct sighting {
 	char subject[96], node[64], text[320];
 	long long happened_at; /* of an event, such as fencing; 0 for a condition that lasts */
 	bool is_consequence;   /* of another sighting */
-	bool is_unexpected;    /* the planned work that is under way does not account for it */
+	bool is_unexpected;    /* neither planned work nor an open incident accounts for it */
 };
 
 /* Copies the strings, each as one line of valid UTF-8, truncated to fit. */

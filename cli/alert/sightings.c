@@ -237,7 +237,8 @@ static void add_problem(struct observation *observation, const struct problem_li
 	sighting = observation_add(observation, kind, subject, node, "%s%s", text.data,
 				   problem_root(problem)->text.data);
 	sighting->is_consequence = problem->cause != NULL;
-	sighting->is_unexpected = is_unrelated_to_planned_work(problems, problem);
+	sighting->is_unexpected = problem->kind == PROBLEM_INSTANCE_STOPPED ||
+				  is_unrelated_to_planned_work(problems, problem);
 }
 
 static enum cluster_view view_of(const struct problem_list *problems)

@@ -265,19 +265,24 @@ static struct problem *find_missing_real_server(const struct linker *linker,
 	return found;
 }
 
-/* Returns why another node is no working replica of the resource, or NULL. */
+/* Returns why another node is no working replica of the resource, or NULL. An unmanaged replica keeps working. */
 static struct problem *find_missing_peer(const struct linker *linker, const struct problem *report)
 {
-	struct problem *found = NULL;
-
 	XML_EACH(element, state_section(linker->evidence->state, "nodes"), "node") {
 		const char *node = xml_attr_or_empty(element, "name");
+		struct problem *found = problem_find_in_range(linker->list, PROBLEM_NODE_UNCLEAN,
+							      PROBLEM_NODE_STANDBY, "", node);
 
-		if (!found && strcmp(node, report->node) != 0)
-			found = find_node_state(linker, node) ?:
-					find_obstacle(linker, report->resource, node, 0);
+		if (!found)
+			found = problem_find_in_range(linker->list, PROBLEM_FAILED,
+						      PROBLEM_START_PENDING, report->resource,
+						      node);
+		if (!found && !state_is_running_on(linker->evidence->state, report->resource, node))
+			found = find_obstacle(linker, report->resource, node, 0);
+		if (found && strcmp(node, report->node) != 0)
+			return found;
 	}
-	return found;
+	return NULL;
 }
 
 /* Returns why the resource has no primary or source, if that accounts for what a replica or target reports. */
@@ -366,9 +371,13 @@ static struct problem *find_more_specific(const struct linker *linker,
 						      PROBLEM_OUT_OF_SYNC, problem->resource,
 						      problem->node);
 
-	return found && found->position != problem->position && found->kind <= problem->kind ?
-		       found :
-		       NULL;
+	if (!found || found == problem || found->kind > problem->kind)
+		return NULL;
+	/* A daemon's error is more recent than a monitor's report, and may be a different one. */
+	if (problem->kind == PROBLEM_UNHEALTHY && found->kind == PROBLEM_DEGRADED &&
+	    !strstr(found->detail.data, problem->part))
+		return NULL;
+	return found;
 }
 
 static struct problem *find_cause_of_daemon_report(const struct linker *linker,

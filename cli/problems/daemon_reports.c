@@ -69,13 +69,15 @@ static void find_problems_of_node(const struct daemon_report *daemon, const json
 {
 	const json_t *primary = primary_node_status(daemon->agent, daemon->status);
 	const char *node = node_of_report(daemon, report);
+	const char *error = json_string_or_empty(report, "problem");
 
 	if (json_get_number(report, "errant") > 0)
 		(void)add_condition(daemon, PROBLEM_UNHEALTHY, node, "errant transactions on %s",
 				    node);
-	if (*json_string_or_empty(report, "problem"))
-		(void)add_condition(daemon, PROBLEM_UNHEALTHY, node, "%s: %s", node,
-				    json_string_or_empty(report, "problem"));
+	if (*error)
+		problem_set_part(add_condition(daemon, PROBLEM_UNHEALTHY, node, "%s: %s", node,
+					       error),
+				 error);
 	if (json_get_bool(report, "stale"))
 		(void)add_condition(daemon, PROBLEM_UNHEALTHY, node, "not responding on %s", node);
 	else if (primary && report != primary && !primary_is_stale(daemon->agent, daemon->status))

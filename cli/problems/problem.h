@@ -112,7 +112,7 @@ struct problem {
 	enum status_place place;
 	enum why_array why_array;
 	char *resource, *node; /* empty if they do not apply */
-	char *part; /* what else distinguishes it, such as a real server or a failed action; or empty */
+	char *part; /* what else distinguishes it, such as a real server, a failed action or a daemon's error; or empty */
 	struct buf text;     /* makes sense on its own */
 	struct buf detail;   /* what the row of its resource or node says about it; may be empty */
 	struct fixes remedy; /* its own; see problem_root() */

@@ -159,10 +159,10 @@ static void find_pending_starts(const struct cluster_state *state, struct proble
 {
 	for (size_t i = 0; i < state->pending_start_count; i++) {
 		const struct pending_start *start = &state->pending_starts[i];
-		struct problem *problem = problem_add(
-			list, PROBLEM_START_PENDING, start->resource->id, start->node,
-			"%s has not started on %s yet; it may be retrying a start that has failed",
-			start->resource->id, start->node);
+		struct problem *problem = problem_add(list, PROBLEM_START_PENDING,
+						      start->resource->id, start->node,
+						      "%s has not started on %s yet",
+						      start->resource->id, start->node);
 
 		problem_set_detail(problem, "not started on %s yet", start->node);
 		fixes_add(&problem->remedy, FIX_OTHER,

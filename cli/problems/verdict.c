@@ -78,7 +78,9 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 
 	if (services.all.down == services.all.total || all_are_down(services.addresses) ||
 	    all_are_down(services.web_servers))
-		SET_VERDICT(list, SITE_NOT_SERVING, "The site is not serving");
+		SET_VERDICT(list, SITE_NOT_SERVING, "The site is not serving%s",
+			    services.disabled && !services.all.down ? ", because it is disabled" :
+								      "");
 	else if (services.all.down)
 		SET_VERDICT(
 			list, SITE_PARTLY_SERVING,
@@ -103,6 +105,14 @@ static void judge_services(const struct evidence *evidence, struct problem_list 
 		SET_VERDICT(list, SITE_SERVING, "The site is serving");
 }
 
+static bool has_stopped_a_service(const struct problem_list *list, const struct problem *cause)
+{
+	PROBLEMS_EACH(problem, list)
+		if (problem->kind == PROBLEM_DOWN && problem_root(problem) == cause)
+			return true;
+	return false;
+}
+
 /* An unfenced node may be serving out of sight, and a database does not continue without it. */
 static void qualify_for_lost_node(const struct evidence *evidence, struct problem_list *list)
 {
@@ -113,7 +123,7 @@ static void qualify_for_lost_node(const struct evidence *evidence, struct proble
 		return;
 	if (list->site_state == SITE_SERVING)
 		buf_addf(&list->verdict, ", but writes may wait until %s is fenced", lost->node);
-	else if (lost->worst_effect == SEVERITY_CRITICAL)
+	else if (has_stopped_a_service(list, lost))
 		buf_addf(&list->verdict, ", unless %s is still running", lost->node);
 }
 

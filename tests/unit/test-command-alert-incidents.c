@@ -341,6 +341,16 @@ static void unrelated_fault_during_planned_work(void)
 	expect_after(4 * MINUTES, "P");
 }
 
+static void failure_that_gets_worse_is_news(void)
+{
+	happen(ALERT_FAILURE, "web", one);
+	expect_after(2 * MINUTES, "P");
+	show(ALL, ALERT_DEGRADED, "web", names[one])->is_unexpected = true;
+	pass(5 * MINUTES);
+	assert_int_equal(cluster->messages[strlen(cluster->messages) - 1], 'P');
+	assert_true(strlen(cluster->messages) > 1);
+}
+
 static void outage_during_planned_work(void)
 {
 	show(ALL, ALERT_PLANNED, "", names[one]);
@@ -778,6 +788,7 @@ int main(void)
 		STORY(partition_without_mail_in_the_minority),
 		STORY(planned_work_is_silent),
 		STORY(outage_during_planned_work),
+		STORY(failure_that_gets_worse_is_news),
 		STORY(unrelated_fault_during_planned_work),
 		STORY(unmanaging_resolves_no_outage),
 		STORY(slow_start_is_silent_until_the_grace_period_ends),
