@@ -337,6 +337,10 @@ static void apply_sightings(struct incidents *table, const struct observation *o
 /* Returns whether `cause` makes it impossible to see whether the problem has ended. */
 static bool conceals(const struct sighting *cause, const struct sighting *problem)
 {
+	/* A failure is not over while its instance stays stopped. */
+	if (cause->is_unexpected && problem->kind == ALERT_FAILURE)
+		return !strcmp(cause->subject, problem->subject) &&
+		       !strcmp(cause->node, problem->node);
 	if (cause->kind == ALERT_DOWN || (cause->kind == ALERT_PLANNED && *cause->subject))
 		return !strcmp(cause->subject, problem->subject);
 	return (cause->kind == ALERT_NODE_LOST || cause->kind == ALERT_PLANNED) &&

@@ -346,9 +346,9 @@ static void failure_that_gets_worse_is_news(void)
 	happen(ALERT_FAILURE, "web", one);
 	expect_after(2 * MINUTES, "P");
 	show(ALL, ALERT_DEGRADED, "web", names[one])->is_unexpected = true;
-	pass(5 * MINUTES);
-	assert_int_equal(cluster->messages[strlen(cluster->messages) - 1], 'P');
-	assert_true(strlen(cluster->messages) > 1);
+	expect_after(10 * MINUTES, "PP");
+	show(0, ALERT_DEGRADED, "web", names[one]);
+	expect_after(5 * MINUTES, "PPR");
 }
 
 static void outage_during_planned_work(void)
