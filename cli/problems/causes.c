@@ -492,6 +492,19 @@ static void link_repeated_reason(struct linker *linker, struct problem *problem)
 	}
 }
 
+/* A daemon does not repeat why it has stopped replicating, if its agent has published that. */
+static bool reports_lack_of_quorum(const struct linker *linker, const struct problem *problem)
+{
+	const struct problem *published = problem->kind == PROBLEM_UNHEALTHY ?
+						  problem_find(linker->list, PROBLEM_DEGRADED,
+							       problem->resource, problem->node) :
+						  NULL;
+
+	if (published && legacy_concerns_quorum(published->detail.data))
+		return true;
+	return *problem->resource && legacy_concerns_quorum(problem->detail.data);
+}
+
 /* Without quorum, the absent nodes are not known to be off, and nothing is started or recovered. */
 static void link_to_lack_of_quorum(const struct linker *linker)
 {
@@ -510,7 +523,7 @@ static void link_to_lack_of_quorum(const struct linker *linker)
 		     problem->kind <= PROBLEM_NODE_OFFLINE) ||
 		    problem->kind == PROBLEM_STOPPING || problem->kind == PROBLEM_NO_WRITES ||
 		    problem->kind == PROBLEM_NO_REAL_SERVER ||
-		    (*problem->resource && legacy_concerns_quorum(problem->detail.data)))
+		    reports_lack_of_quorum(linker, problem))
 			(void)problem_set_cause(problem, quorum);
 }
 
