@@ -371,6 +371,12 @@ static struct problem *find_more_specific(const struct linker *linker,
 						      PROBLEM_OUT_OF_SYNC, problem->resource,
 						      problem->node);
 
+	/* A primary's report about its replicas explains no fault of the primary, other than stalled commits. */
+	if (found && found->kind == PROBLEM_DEGRADED &&
+	    legacy_concerns_replica(found->detail.data) &&
+	    !(problem->kind == PROBLEM_NO_WRITES && legacy_says_commits_stall(found->detail.data)))
+		found = problem_find_in_range(linker->list, PROBLEM_UNREADY, PROBLEM_OUT_OF_SYNC,
+					      problem->resource, problem->node);
 	if (!found || found == problem || found->kind > problem->kind)
 		return NULL;
 	/* A daemon's error is more recent than a monitor's report, and may be a different one. */

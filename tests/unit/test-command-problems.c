@@ -184,6 +184,24 @@ static void test_corosync_reveals_a_lack_of_quorum_before_pacemaker(void **state
 	expect_in_text(&scene, "\nno-quorum: n1 has no quorum\n");
 }
 
+static void test_report_about_a_replica_hides_no_hung_primary(void **state)
+{
+	AUTO_BUF struct buf from = BUF_INIT, to = BUF_INIT;
+	struct planted report = {.subject = "status.xml", .changes = 1};
+	AUTO_SCENE scene = {.daemons = NULL};
+
+	buf_adds(&from, "\"master-db\" value=\"10");
+	buf_adds(&to, "\"db-degraded\" value=\"node n3 is not in sync");
+	report.from[0] = from;
+	report.to[0] = to;
+	diagnose(&scene, &report, "", "");
+	json_put((json_t *)json_at(scene.daemons, "db.nodes[1]"), "stale", json_true());
+	problem_list_release(&scene.problems);
+	problems_find(&scene.evidence, &scene.problems);
+	expect_in_text(&scene,
+		       "\nunhealthy: db: not responding on n2\n  no primary accepts writes: db\n");
+}
+
 static void test_problem_never_causes_itself(void **state)
 {
 	AUTO_PROBLEM_LIST struct problem_list list = PROBLEM_LIST_INIT;
@@ -204,6 +222,7 @@ int main(void)
 		cmocka_unit_test(test_real_server_is_blamed_on_a_node_only_if_it_runs_there),
 		cmocka_unit_test(test_names_who_lacks_the_vote_of_the_quorum_device),
 		cmocka_unit_test(test_corosync_reveals_a_lack_of_quorum_before_pacemaker),
+		cmocka_unit_test(test_report_about_a_replica_hides_no_hung_primary),
 		cmocka_unit_test(test_problem_never_causes_itself),
 	};
 
