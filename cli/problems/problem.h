@@ -134,7 +134,7 @@ struct problem_list {
 	size_t count;
 	json_t *positions_by_resource;
 	enum site_state site_state;
-	struct buf verdict;	 /* that state as a sentence */
+	struct buf verdict;	 /* that state as a message */
 	struct buf not_examined; /* lines that say what this node cannot see, and where to look */
 };
 

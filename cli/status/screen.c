@@ -275,18 +275,18 @@ static const struct screen_section screen_sections[] = {
 	{"Notices", "notices", "subject", .text_json_key = "text"},
 };
 
-/* Returns whether the sentence is long, and was stated before. Otherwise it counts as stated from now on. */
-static bool is_repetition(struct status_screen *screen, const char *sentence)
+/* Returns whether the message is long, and was stated before. Otherwise it counts as stated from now on. */
+static bool is_repetition(struct status_screen *screen, const char *message)
 {
 	size_t words = 1;
 
-	for (const char *space = sentence; (space = strchr(space, ' ')); space++)
+	for (const char *space = message; (space = strchr(space, ' ')); space++)
 		words++;
 	if (words <= REPEATED_WORDS_MAX)
 		return false;
-	if (strstr(screen->stated.data, sentence))
+	if (strstr(screen->stated.data, message))
 		return true;
-	buf_addf(&screen->stated, "%s\n", sentence);
+	buf_addf(&screen->stated, "%s\n", message);
 	return false;
 }
 

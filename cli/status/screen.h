@@ -7,7 +7,7 @@
 struct buf;
 
 /*
- * Appends the table to the text, and repeats no sentence that the text already contains. In an incident whose whole text
+ * Appends the table to the text, and repeats no message that the text already contains. In an incident whose whole text
  * would not fit on one screen, the table is compact. With colours, problems are printed in red.
  */
 void screen_print(const json_t *summary, bool use_colours, bool is_incident, struct buf *text);
