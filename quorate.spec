@@ -7,7 +7,7 @@
 %define _docdir_fmt %%{NAME}
 
 Name:           quorate
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        Resource agents for highly available web clusters
 License:        BSD-3-Clause
@@ -149,6 +149,11 @@ install -m 644 CHANGELOG.md %{buildroot}%{shared_docs}/NEWS
 %{_datadir}/quorate/ansible
 
 %changelog
+* Fri Jan 08 2027 The Quorate authors <maintainers@quorate.invalid> - 0.5.0-1
+- Fixes for data loss in mysql, rsync and the backups, for wrong fencing, and for outages.
+- The status and the alerts name the cause of a problem and its remedy.
+- Read docs/upgrades.md in quorate-doc before upgrading from 0.4.0.
+
 * Fri Jan 01 2027 The Quorate authors <maintainers@quorate.invalid> - 0.4.0-1
 - Fixes for data loss in mysql, for wrong fencing, and for outages.
 - Scheduled backups, alerts by mail, and rolling restarts of the database.

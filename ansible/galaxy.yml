@@ -3,7 +3,7 @@
 namespace: quorate
 name: cluster
 # The latest release in debian/changelog; tests/conformance/test-ansible-collection compares them.
-version: 0.4.0
+version: 0.5.0
 description: Deploy and update a Pacemaker cluster with Quorate's resource agents
 readme: README.md
 authors: [The Quorate authors]
