@@ -74,8 +74,9 @@ def bars(x: int, y: int, row: Row | None, longest: float) -> list[str]:
 
 
 def chart(events: list[Event], sites: list[Site]) -> str:
-    """Omits the events that met the goal without an outage on either side."""
-    notable = [row for site in sites for row in site.rows if row.missed() or row.cluster.outage() or row.single.outage()]
+    """Omits the events that met the goal with about the same outage on both sides."""
+    notable = [row for site in sites for row in site.rows
+               if row.missed() or abs(row.cluster.outage() - row.single.outage()) > ALLOWED_SECONDS]
     shown = [event for event in events if any(row.event == event for row in notable)]
     longest = max([1.0] + [sample.outage() for row in notable for sample in (row.cluster, row.single)])
     width, height = LABEL_WIDTH + PANEL_WIDTH * len(sites), HEADER_HEIGHT + ROW_HEIGHT * len(shown) + 32
@@ -92,8 +93,9 @@ def chart(events: list[Event], sites: list[Site]) -> str:
         shapes.append(text(12, y + 18, event.title.replace("`", "")))
         for x, site in columns:
             shapes += bars(x, y, site.worst(event), longest)
-    quiet = len({row.event for site in sites for row in site.rows}) - len(shown)
-    shapes.append(text(12, height - 12, f"Other events that met the goal without an outage on either side: {quiet}", "small"))
+    level = len({row.event for site in sites for row in site.rows}) - len(shown)
+    others = f"Other events, which met the goal and in which the sides differ by at most {ALLOWED_SECONDS:g} s: {level}"
+    shapes.append(text(12, height - 12, others, "small"))
     size = f'width="{width}" height="{height}" viewBox="0 0 {width} {height}"'
     return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" {size}>',
                       f"<title>{title}</title>", f"<style>{STYLE}</style>", *shapes, "</svg>", ""])
