@@ -10,12 +10,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <zlib.h>
-
-#include "cli/timeline/events.h"
+#include "cli/timeline/logs.h"
+#include "cli/timeline/timestamp.h"
 #include "command/memory.h"
-
-#define LOG_LINE_MAX 4096 /* bytes; longer lines are read in pieces */
 
 /* Only its daemons' messages are a sign of life: pacemakerd logs before it announces its start, and so do the tools. */
 void log_scan_line(struct log_scan *scan, const char *line, long long log_mtime)
@@ -44,7 +41,7 @@ void log_scan_line(struct log_scan *scan, const char *line, long long log_mtime)
 static void scan_file(struct log_scan *scan, const char *path)
 {
 	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	char line[LOG_LINE_MAX];
+	char line[LOGS_LINE_MAX];
 	struct stat status;
 	gzFile file;
 
@@ -55,7 +52,7 @@ static void scan_file(struct log_scan *scan, const char *path)
 		(void)close(fd);
 		return;
 	}
-	while (gzgets(file, line, sizeof(line)))
+	while (logs_read_line(file, line))
 		log_scan_line(scan, line, status.st_mtime);
 	(void)gzclose(file);
 }

@@ -11,8 +11,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <zlib.h>
-
 #include "base/buf.h"
 #include "base/deadline.h"
 #include "base/fault.h"
@@ -20,7 +18,6 @@
 #include "cib/program.h"
 #include "cli/timeline/failovers.h"
 
-#define LOGS_LINE_MAX 4096 /* bytes; longer lines are read in pieces */
 #define JOURNAL_TIMEOUT_MS 120000
 #define LOG_TAIL_BYTES (8 << 20)
 #define JOURNAL_TAIL_TIMEOUT_MS 5000
@@ -48,11 +45,7 @@ static int logs_check_format(const char *name, const char *start, struct fault *
 	return 0;
 }
 
-/*
- * Reads the next line. Returns false at the end of the input. A NUL byte also ends a line: after a power
- * loss, the unwritten end of a log reads as NUL bytes, and the first message of the next boot follows them.
- */
-static bool logs_read_line(gzFile file, char line[LOGS_LINE_MAX])
+bool logs_read_line(gzFile file, char line[LOGS_LINE_MAX])
 {
 	size_t length = 0;
 	int c = 0;

@@ -2,18 +2,27 @@
 /*
  * Reads Pacemaker's messages from log files, standard input and the journal.
  *
- * Each function with a result returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
+ * Each function with a fault returns 0, or -errno with the fault set. Input without Pacemaker messages is not an error
  * here; the caller checks events->log_message_count.
  */
 #pragma once
 
 #include <stddef.h>
 
+#include <zlib.h>
+
 #define PACEMAKER_LOG_PATH "/var/log/pacemaker/pacemaker.log"
+#define LOGS_LINE_MAX 4096 /* bytes; longer lines are read in pieces */
 
 struct deadline;
 struct events;
 struct fault;
+
+/*
+ * Reads the next line. Returns false at the end of the input. A NUL byte also ends a line: after a power
+ * loss, the unwritten end of a log reads as NUL bytes, and the first message of the next boot follows them.
+ */
+bool logs_read_line(gzFile file, char line[LOGS_LINE_MAX]);
 
 /* Reads a plain or gzip-compressed file; "-" is standard input. Other binary data is refused. */
 int logs_read_file(const char *path, struct events *events, struct fault *fault);

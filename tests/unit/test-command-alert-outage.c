@@ -12,6 +12,7 @@
 #include <zlib.h>
 
 #include "base/attr.h"
+#include "base/file.h"
 #include "cli/alert/outage.h"
 #include "scratch.h"
 
@@ -68,6 +69,17 @@ static void test_rotated_log_is_read(void **state)
 	assert_int_equal(restart_read(scratch_path(*state, "fifo"), EPOCH).stopped_at, 0);
 }
 
+/* After a power loss, the unwritten end of the log reads as NUL bytes, without a newline before the next boot's message. */
+static void test_message_after_nul_bytes_is_read(void **state)
+{
+	static const char log[] = WORK(
+		"02") "\0\0\0" LINE("30", "pacemakerd [7] (main) notice: Starting Pacemaker 3");
+	const char *path = scratch_path(*state, "log");
+
+	assert_int_equal(file_replace(path, log, sizeof(log) - 1), 0);
+	assert_int_equal(restart_read(path, EPOCH + 5).started_at, EPOCH + 30);
+}
+
 static void test_accounts_are_compared(void **state)
 {
 	static const struct comparison {
@@ -113,6 +125,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_log_shows_the_last_restart, scratch_setup,
 						scratch_teardown),
 		cmocka_unit_test_setup_teardown(test_rotated_log_is_read, scratch_setup,
+						scratch_teardown),
+		cmocka_unit_test_setup_teardown(test_message_after_nul_bytes_is_read, scratch_setup,
 						scratch_teardown),
 		cmocka_unit_test(test_accounts_are_compared),
 	};
