@@ -11,6 +11,7 @@
 #include "base/line.h"
 #include "base/text.h"
 #include "cib/program.h"
+#include "cli/timeline/timestamp.h"
 #include "command/memory.h"
 #include "host/spawn.h"
 
@@ -130,10 +131,11 @@ static void list_problems(const struct incidents *table, bool selected, const ch
 	shown = count > rows_max ? rows_max - 1 : count;
 	buf_addf(text, "%s:\n", heading);
 	for (size_t i = 0; i < shown; i++) {
-		buf_adds(text, "  ");
-		add_utc_time(text,
-			     alert_phase(rows[i]) == PHASE_IDLE ? table->now : rows[i]->due_at);
-		buf_addf(text, "  %s\n", rows[i]->last.text);
+		const long long since = alert_phase(rows[i]) == PHASE_IDLE ? table->now :
+									     rows[i]->due_at;
+		char date[TIMESTAMP_TEXT_MAX];
+
+		buf_addf(text, "  %s  %s\n", timestamp_format_utc(since, date), rows[i]->last.text);
 	}
 	if (shown < count)
 		buf_addf(text, "  and %zu more\n", count - shown);

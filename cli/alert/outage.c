@@ -121,27 +121,16 @@ bool outage_is_decidable(const struct outage_evidence *evidence)
 bool outage_describe(const struct outage_evidence *evidence, struct buf *text)
 {
 	const long long started_at = evidence->first_started_at;
+	char date[TIMESTAMP_TEXT_MAX];
 
 	if (evidence->has_other_node || !evidence->last.was_unclean ||
 	    (started_at && started_at < evidence->last.stopped_at))
 		return false;
-	buf_adds(text,
-		 "the whole cluster was down after a power loss or crash (last seen running ");
-	add_utc_time(text, evidence->last.stopped_at);
-	if (started_at) {
-		buf_adds(text, ", started again ");
-		add_utc_time(text, started_at);
-	}
+	buf_addf(text,
+		 "the whole cluster was down after a power loss or crash (last seen running %s",
+		 timestamp_format_utc(evidence->last.stopped_at, date));
+	if (started_at)
+		buf_addf(text, ", started again %s", timestamp_format_utc(started_at, date));
 	buf_adds(text, ")");
 	return true;
-}
-
-void add_utc_time(struct buf *text, long long time)
-{
-	struct tm tm = {0};
-	char date[32] = "";
-
-	if (gmtime_r(&(time_t){time}, &tm))
-		(void)strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &tm);
-	buf_adds(text, date);
 }

@@ -47,6 +47,3 @@ bool outage_is_decidable(const struct outage_evidence *evidence);
 
 /* Returns whether decidable evidence shows an outage, and then appends its description. */
 bool outage_describe(const struct outage_evidence *evidence, struct buf *text);
-
-/* Appends a time as all alerts show it. */
-void add_utc_time(struct buf *text, long long time);

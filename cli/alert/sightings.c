@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "cli/fencing/fencing.h"
 #include "cli/legacy_phrases.h"
-#include "cli/timeline/events.h"
 #include "command/memory.h"
 
 struct sighting *observation_add(struct observation *observation, enum alert_kind kind,
@@ -62,16 +61,6 @@ void observation_add_cleared_failure(struct observation *observation, const char
 		add_event(observation, ALERT_FAILURE, resource, node, NULL, time);
 }
 
-/* Returns seconds since 1970, or 0 if the attribute is missing or invalid. */
-static long long time_in(const xmlNode *element, const char *attribute)
-{
-	struct timestamp stamp;
-
-	return timestamp_parse(xml_attr_or_empty(element, attribute), 0, &stamp) ?
-		       timestamp_epoch_ms(&stamp) / 1000 :
-		       0;
-}
-
 /* A failure stays in the status until a cleanup, so it counts as an event and not as a condition. */
 static void add_failure_events(struct observation *observation, const xmlNode *node_state,
 			       const struct problem_list *problems)
@@ -102,7 +91,7 @@ static void add_fencing_events(struct observation *observation, const struct clu
 		if (fence_event_is_power_off(event))
 			add_event(observation, ALERT_NODE_LOST, "", node,
 				  problem_find(problems, PROBLEM_NODE_FENCED, "", node),
-				  time_in(event, "completed"));
+				  fence_event_completed_at_ms(event) / 1000);
 	}
 }
 

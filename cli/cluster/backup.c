@@ -3,9 +3,9 @@
 #include "cli/cluster/backup.h"
 
 #include <limits.h>
-#include <time.h>
 
 #include "base/num.h"
+#include "cli/timeline/timestamp.h"
 #include "command/memory.h"
 
 static long long recorded_time(const struct cib *cib, const char *name)
@@ -35,12 +35,9 @@ struct backup_state backup_state_read(const struct cib *cib, long long now)
 
 static void append_last_completion(const struct backup_state *backup, struct buf *text)
 {
-	const time_t completed = (time_t)backup->completed;
-	struct tm tm = {0};
-	char date[32];
+	char date[TIMESTAMP_TEXT_MAX];
 
-	if (completed && gmtime_r(&completed, &tm) &&
-	    strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &tm))
+	if (backup->completed && *timestamp_format_utc(backup->completed, date))
 		buf_addf(text, "the last complete backup is from %s; ", date);
 	else
 		buf_adds(text, "no backup has completed yet; ");

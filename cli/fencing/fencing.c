@@ -33,12 +33,11 @@ bool fence_event_is_power_off(const xmlNode *event)
 	return xml_attr_equals(event, "status", "success") && !attempt_is_unfencing(event);
 }
 
-/* Returns milliseconds since the epoch, or 0 if the time is unknown. */
-static long long attempt_completed_at_ms(const xmlNode *attempt)
+long long fence_event_completed_at_ms(const xmlNode *event)
 {
 	struct timestamp stamp;
 
-	return timestamp_parse(xml_attr_or_empty(attempt, "completed"), 0, &stamp) ?
+	return timestamp_parse(xml_attr_or_empty(event, "completed"), 0, &stamp) ?
 		       timestamp_epoch_ms(&stamp) :
 		       0;
 }
@@ -47,7 +46,7 @@ static long long attempt_completed_at_ms(const xmlNode *attempt)
 static bool fence_attempt_is_later(const xmlNode *attempt, const xmlNode *listed_before)
 {
 	return !listed_before ||
-	       attempt_completed_at_ms(attempt) > attempt_completed_at_ms(listed_before);
+	       fence_event_completed_at_ms(attempt) > fence_event_completed_at_ms(listed_before);
 }
 
 /* Returns the last completed attempt of the same kind, and counts the failures since the last success. */
@@ -142,7 +141,7 @@ static json_t *failure_to_json(const struct cluster_state *state, const struct e
 {
 	const char *node = xml_attr_or_empty(last, "target");
 	const bool unfencing = attempt_is_unfencing(last);
-	const long long oldest = attempt_completed_at_ms(last) - FENCING_ERROR_AGE_MAX_MS;
+	const long long oldest = fence_event_completed_at_ms(last) - FENCING_ERROR_AGE_MAX_MS;
 	struct last_fence_errors log = {.last_failure_reason = NULL};
 	AUTO_BUF struct buf reason = BUF_INIT;
 	json_t *errors = json_array();

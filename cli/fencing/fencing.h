@@ -35,6 +35,9 @@ void fencing_add_device_errors(struct cluster_state *state, const struct deadlin
 /* Returns whether a <fence_event> has powered its target off or rebooted it, or confirms that it is off. */
 bool fence_event_is_power_off(const xmlNode *event);
 
+/* Returns milliseconds since the epoch, or 0 if the time is unknown. */
+long long fence_event_completed_at_ms(const xmlNode *event);
+
 /* Returns the failure to fence (or to unfence) that node, or NULL. */
 const json_t *fencing_find_failure(const json_t *failures, const char *node, bool unfencing);
 

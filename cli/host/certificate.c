@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/openssl.h"
+#include "cli/timeline/timestamp.h"
 #include "command/memory.h"
 
 /* ACME renews a certificate when a third of its lifetime is left, and site-certificate complains at a sixth. */
@@ -48,12 +49,9 @@ struct certificate certificate_read_validity(const char *path)
 
 const char *certificate_describe_problem(const struct certificate *certificate, struct buf *text)
 {
-	const time_t expiry = (time_t)certificate->expiry;
-	struct tm tm = {0};
-	char date[32] = "";
+	char date[TIMESTAMP_TEXT_MAX];
 
-	if (gmtime_r(&expiry, &tm))
-		(void)strftime(date, sizeof(date), "%Y-%m-%d %H:%M:%SZ", &tm);
+	(void)timestamp_format_utc(certificate->expiry, date);
 	if (certificate->state == CERTIFICATE_EXPIRED)
 		buf_addf(
 			text,

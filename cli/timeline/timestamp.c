@@ -107,12 +107,23 @@ long long timestamp_epoch_ms(const struct timestamp *stamp)
 	return (long long)mktime(&tm) * 1000 + stamp->local_time_ms % 1000;
 }
 
-const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX])
+static const char *format_seconds(time_t seconds, bool is_utc, char text[TIMESTAMP_TEXT_MAX])
 {
-	const time_t seconds = (time_t)(stamp->local_time_ms / 1000);
 	struct tm tm;
 
-	if (!gmtime_r(&seconds, &tm) || !strftime(text, TIMESTAMP_TEXT_MAX, "%b %d %H:%M:%S", &tm))
+	if (!gmtime_r(&seconds, &tm) ||
+	    !strftime(text, TIMESTAMP_TEXT_MAX, is_utc ? "%Y-%m-%d %H:%M:%SZ" : "%b %d %H:%M:%S",
+		      &tm))
 		text[0] = '\0';
 	return text;
+}
+
+const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX])
+{
+	return format_seconds((time_t)(stamp->local_time_ms / 1000), false, text);
+}
+
+const char *timestamp_format_utc(long long seconds, char text[TIMESTAMP_TEXT_MAX])
+{
+	return format_seconds((time_t)seconds, true, text);
 }

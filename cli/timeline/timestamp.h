@@ -23,3 +23,6 @@ long long timestamp_epoch_ms(const struct timestamp *stamp);
 
 /* Formats the time as the log shows it, for example "Dec 20 10:22:04". Returns text. */
 const char *timestamp_format(const struct timestamp *stamp, char text[TIMESTAMP_TEXT_MAX]);
+
+/* Formats seconds since the epoch as "2027-01-08 03:12:40Z". Returns text. */
+const char *timestamp_format_utc(long long seconds, char text[TIMESTAMP_TEXT_MAX]);
