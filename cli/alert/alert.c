@@ -101,6 +101,7 @@ static void observe(struct alert_run *run)
 	int r;
 
 	local_node_name(&deadline, run->node);
+	memcpy(inspection.daemons.local_node, run->node, sizeof(run->node));
 	r = inspection_run(&inspection, POLLED_INSPECTION_TIMEOUT_MS, &fault);
 	(void)problems_print(&inspection.problems, &run->diagnosis);
 	if (!r)

@@ -99,7 +99,8 @@ static void collect_live_evidence(struct inspection *inspection, const struct de
 	struct cluster_state *state = &inspection->snapshot.state;
 	struct evidence *evidence = &inspection->evidence;
 
-	local_node_name(deadline, inspection->daemons.local_node);
+	if (!*inspection->daemons.local_node)
+		local_node_name(deadline, inspection->daemons.local_node);
 	evidence->local_node = inspection->daemons.local_node;
 	fencing_add_device_errors(state, deadline);
 	evidence->fencing_failures = fencing_read_failures(state, deadline);

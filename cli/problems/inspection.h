@@ -22,7 +22,8 @@ struct inspection {
 
 	struct cib cib;
 	struct cluster_snapshot snapshot;
-	struct daemon_statuses daemons; /* the caller may add some before inspection_finish() */
+	struct daemon_statuses
+		daemons; /* the caller may add some, and local_node, before inspection_finish() */
 	struct explanation explanation;
 	struct record corosync_settings;
 };
