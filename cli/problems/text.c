@@ -54,8 +54,8 @@ static void print_names(json_t *names, struct buf *text)
 		buf_addf(text, ", and %zu more", json_object_size(names) - NAMED_CONSEQUENCES_MAX);
 }
 
-void problem_print_consequences(const struct problem_list *list, const struct problem *cause,
-				struct buf *text)
+bool problem_print_consequences(const struct problem_list *list, const struct problem *cause,
+				const char *start, const char *separator, struct buf *text)
 {
 	AUTO_JSON json_t *names_by_label = json_object();
 	const struct problem *worst = problem_at(list, cause->position + 1);
@@ -68,10 +68,11 @@ void problem_print_consequences(const struct problem_list *list, const struct pr
 			group_consequence(list->items[i], cause, names_by_label);
 	for (void *at = json_object_iter(names_by_label); at;
 	     at = json_object_iter_next(names_by_label, at)) {
-		buf_addf(text, "  %s", json_object_iter_key(at));
+		buf_addf(text, "%s%s", start, json_object_iter_key(at));
 		print_names(json_object_iter_value(at), text);
-		buf_adds(text, "\n");
+		start = separator;
 	}
+	return json_object_size(names_by_label);
 }
 
 void problems_print_none(const struct problem_list *list, struct buf *text)
@@ -98,7 +99,8 @@ bool problems_print(const struct problem_list *list, struct buf *text)
 		buf_clear(&pending_remedy);
 		buf_adds(&pending_remedy, remedy.data);
 		problem_print_line(problem, text);
-		problem_print_consequences(list, problem, text);
+		if (problem_print_consequences(list, problem, "  ", "\n  ", text))
+			buf_adds(text, "\n");
 		has_problem = true;
 	}
 	buf_adds(text, pending_remedy.data);

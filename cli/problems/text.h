@@ -15,10 +15,12 @@ bool problem_is_stated(const struct problem *problem);
 /* Appends the whole text. Returns whether it states any problem. */
 bool problems_print(const struct problem_list *list, struct buf *text);
 
-/* Append a cause's line, and the lines of its consequences. */
+/* Appends a cause's line. */
 void problem_print_line(const struct problem *problem, struct buf *text);
-void problem_print_consequences(const struct problem_list *list, const struct problem *cause,
-				struct buf *text);
+
+/* Appends `start`, and the groups of a cause's consequences with `separator` between them. Returns false, and appends nothing, if it has none. */
+bool problem_print_consequences(const struct problem_list *list, const struct problem *cause,
+				const char *start, const char *separator, struct buf *text);
 
 /* Appends the line that replaces the causes if there are none. It claims less if something was not examined. */
 void problems_print_none(const struct problem_list *list, struct buf *text);

@@ -71,19 +71,12 @@ static struct nagios_counts nagios_count(const struct evidence *evidence,
 static void nagios_describe_causes(const struct problem_list *problems, struct buf *text)
 {
 	PROBLEMS_EACH(problem, problems) {
-		AUTO_BUF struct buf consequences = BUF_INIT;
-		const char *before = " (";
-
 		if (!problem_is_stated(problem))
 			continue;
 		buf_addf(text, " %s", problem->text.data);
-		problem_print_consequences(problems, problem, &consequences);
-		for (const char *line = consequences.data; *line; line = strchr(line, '\n') + 1) {
-			line += strspn(line, " ");
-			buf_addf(text, "%s%.*s", before, (int)strcspn(line, "\n"), line);
-			before = "; ";
-		}
-		buf_adds(text, consequences.length ? ")." : ".");
+		buf_adds(text, problem_print_consequences(problems, problem, " (", "; ", text) ?
+				       ")." :
+				       ".");
 	}
 }
 
