@@ -600,6 +600,7 @@ static int append_other_causes(const struct diagnosis *diagnosis, int simulation
 		r = cluster_snapshot_read(&snapshot, fault);
 	if (r)
 		return r;
+	dependencies_read(&cib, &snapshot.dependencies);
 	if (!state_find_resource(&snapshot.state, diagnosis->rsc_id))
 		return fault_set(fault, FAULT_GENERIC, -ENOENT,
 				 "Pacemaker would create no instance of it");

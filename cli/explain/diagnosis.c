@@ -68,7 +68,6 @@ int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault
 		xcalloc(state->resource_count + 1, sizeof(*snapshot->prerequisite_cache));
 	snapshot->schedule_without_utilization =
 		xcalloc(1, sizeof(*snapshot->schedule_without_utilization));
-	dependencies_read(cib, &snapshot->dependencies);
 	xml_resource_index_build(state_section(state, "bans"), "ban", "resource", &snapshot->bans);
 	xml_resource_index_build(state_section(state, "node_history"), "resource_history", "id",
 				 &snapshot->resource_histories);

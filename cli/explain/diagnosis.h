@@ -32,7 +32,7 @@ struct cluster_snapshot {
 };
 
 /*
- * Fills in the rest of the snapshot. The caller must set `cib` and `deadline`, and may set
+ * Fills in the rest of the snapshot, except for `dependencies`. The caller must set `cib` and `deadline`, and may set
  * `state` and `schedule`. Returns 0, or -errno with the fault set. Call cluster_snapshot_release() in either case.
  */
 int cluster_snapshot_read(struct cluster_snapshot *snapshot, struct fault *fault);

@@ -21,7 +21,6 @@
 struct linker {
 	const struct evidence *evidence;
 	struct problem_list *list;
-	struct dependencies links;
 	json_t *first_by_reason; /* positions, for link_to_same_reason() */
 };
 
@@ -86,7 +85,8 @@ static struct problem *find_exclusion(const struct linker *linker, const char *i
 {
 	const struct cib *cib = linker->evidence->cib;
 	struct problem *found = find_node_state(linker, node) ?: find_obstacle(linker, id, node, 0);
-	AUTO_FREE bool *followed = found ? NULL : followed_primitives(cib, &linker->links, id);
+	AUTO_FREE bool *followed = found ? NULL :
+					   followed_primitives(cib, &linker->evidence->links, id);
 
 	for (size_t i = 0; !found && i < cib->primitive_count; i++)
 		if (followed[i])
@@ -319,7 +319,7 @@ static struct problem *find_fault_of_primary(const struct linker *linker, const 
 static struct problem *find_awaited_recovery(const struct linker *linker, const char *id)
 {
 	const struct cib *cib = linker->evidence->cib;
-	AUTO_FREE bool *followed = followed_primitives(cib, &linker->links, id);
+	AUTO_FREE bool *followed = followed_primitives(cib, &linker->evidence->links, id);
 	struct problem *found = NULL;
 
 	for (size_t i = 0; !found && i < cib->primitive_count; i++)
@@ -537,14 +537,13 @@ void link_causes(const struct evidence *evidence, struct problem_list *list)
 {
 	const struct explanation *explanation = evidence->explanation;
 	AUTO_JSON json_t *first_by_reason = json_object();
-	struct linker linker = {evidence, list, DEPENDENCIES_INIT, first_by_reason};
+	struct linker linker = {evidence, list, first_by_reason};
 
 	if (explanation) {
 		adopt_findings(&linker, &explanation->findings, PROBLEM_INACTIVE);
 		adopt_findings(&linker, &explanation->instance_findings, PROBLEM_INSTANCE_FINDING);
 		adopt_findings(&linker, &explanation->pending_stop_findings, PROBLEM_STOPPING);
 	}
-	dependencies_read(evidence->cib, &linker.links);
 	link_to_lack_of_quorum(&linker);
 	PROBLEMS_EACH(problem, list) {
 		link_to_absent_node(&linker, problem);
@@ -560,5 +559,4 @@ void link_causes(const struct evidence *evidence, struct problem_list *list)
 	}
 	PROBLEMS_EACH(problem, list)
 		link_repeated_reason(&linker, problem);
-	dependencies_release(&linker.links);
 }

@@ -158,11 +158,9 @@ static void find_cluster_option(const struct evidence *evidence, struct problem_
 
 static void find_unprotected_addresses(const struct evidence *evidence, struct problem_list *list)
 {
-	CLEANUP(dependencies_release) struct dependencies links = DEPENDENCIES_INIT;
 	AUTO_FINDINGS struct findings findings = {.use_crmsh = evidence->use_crmsh};
 
-	dependencies_read(evidence->cib, &links);
-	report_unprotected_addresses(evidence->cib, &links, &findings);
+	report_unprotected_addresses(evidence->cib, &evidence->links, &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		fixes_merge(&add_notice(list, PROBLEM_UNPROTECTED_ADDRESS,
 					findings.items[i].text.data)

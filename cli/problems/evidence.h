@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "cli/cluster/links.h"
 #include "cli/cluster/state.h"
 #include "cli/cluster/votes.h"
 #include "cli/host/certificate.h"
@@ -14,6 +15,7 @@ struct explanation;
 struct evidence {
 	const struct cib *cib;
 	const struct cluster_state *state;
+	struct dependencies links;     /* of the CIB; not owned */
 	bool is_saved;		       /* it comes from a file, not from the running cluster */
 	const char *local_node;	       /* never NULL with a certificate or a daemon's status */
 	const json_t *daemon_statuses; /* by_instance_id of struct daemon_statuses */

@@ -65,8 +65,10 @@ int inspection_begin(struct inspection *inspection, const struct deadline *deadl
 		problems_find_unreadable(r, fault->reason, &inspection->problems);
 		return r;
 	}
+	dependencies_read(&inspection->cib, &inspection->snapshot.dependencies);
 	inspection->evidence = (struct evidence){.cib = &inspection->cib,
 						 .state = state,
+						 .links = inspection->snapshot.dependencies,
 						 .is_saved = inspection->cib_file != NULL,
 						 .use_crmsh = prefers_crm_shell(inspection->tool)};
 	inspection->explanation.findings.use_crmsh = inspection->evidence.use_crmsh;
@@ -120,7 +122,7 @@ static void collect_live_evidence(struct inspection *inspection, const struct de
 		evidence->corosync_settings = &inspection->corosync_settings;
 	}
 	if (!inspection->resource)
-		evidence->failover = failover_assess_live(&inspection->cib, state,
+		evidence->failover = failover_assess_live(&inspection->cib, &evidence->links, state,
 							  evidence->daemon_statuses,
 							  &evidence->votes, deadline);
 }

@@ -43,7 +43,6 @@ static void add_unmanaged_instance(const struct evidence *evidence,
 static void find_withheld_address(const struct evidence *evidence,
 				  const struct instance_state *instance, struct problem_list *list)
 {
-	CLEANUP(dependencies_release) struct dependencies links = DEPENDENCIES_INIT;
 	const struct resource_state *resource = state_find_resource(evidence->state, instance->id);
 	AUTO_BUF struct buf reason = BUF_INIT;
 	struct problem *problem;
@@ -57,10 +56,9 @@ static void find_withheld_address(const struct evidence *evidence,
 	problem_set_detail(problem, "withheld on %s", instance->node);
 	if (resource_serves_clients(evidence->state, resource))
 		problem->severity = SEVERITY_ERROR;
-	dependencies_read(evidence->cib, &links);
 	CIB_EACH_PRIMITIVE(database, evidence->cib)
 		if (is_dual_primary_database(evidence->cib, database) &&
-		    resource_follows(evidence->cib, &links, resource->id, database))
+		    resource_follows(evidence->cib, &evidence->links, resource->id, database))
 			fixes_add(&problem->remedy, FIX_OTHER, "quorate-mysql status %s",
 				  database->id);
 }

@@ -431,12 +431,9 @@ static void add_cluster_notices(const struct cluster_state *state, struct status
 /* This is expected during a rolling upgrade, which continues only while the status is healthy. */
 static void add_old_watcher_notices(const struct evidence *input, struct status_summary *summary)
 {
-	CLEANUP(dependencies_release) struct dependencies links = DEPENDENCIES_INIT;
-
-	dependencies_read(input->cib, &links);
 	CIB_EACH_PRIMITIVE(database, input->cib) {
 		AUTO_WRITER_ADDRESSES struct writer_addresses addresses =
-			writer_addresses_find(input->cib, &links, database);
+			writer_addresses_find(input->cib, &input->links, database);
 		const json_t *status = json_object_get(input->daemon_statuses, database->id);
 
 		JSON_EACH(report, addresses.count ? json_object_get(status, "nodes") : NULL)

@@ -22,7 +22,6 @@
 
 struct assessment {
 	const struct failover_input *input;
-	struct dependencies links;
 	json_t *serving_nodes;	    /* an array for each service, by its id */
 	json_t *results;	    /* an object for each service, by its id */
 	struct buf quorum_obstacle; /* empty if quorum survives the loss of any node */
@@ -144,12 +143,12 @@ static void exclude_unsuitable_nodes(const struct assessment *assessment, struct
 					 state_node_status(node));
 		else if (!is_managed)
 			takeover_exclude(takeover, name, "%s is unmanaged", primitive->id);
-		else if (describe_missing_promotable(input->cib, &assessment->links, primitive,
+		else if (describe_missing_promotable(input->cib, input->links, primitive,
 						     &reason) ||
 			 describe_reported_obstacle(input->state, takeover, name, &reason) ||
-			 describe_write_conflict(input->cib, input->state, &assessment->links,
+			 describe_write_conflict(input->cib, input->state, input->links,
 						 primitive->id, name, &reason) ||
-			 describe_pending_prerequisite(input->cib, input->state, &assessment->links,
+			 describe_pending_prerequisite(input->cib, input->state, input->links,
 						       primitive->id, name, &reason))
 			takeover_exclude(takeover, name, "%s", reason.data);
 		else if (problem)
@@ -191,7 +190,7 @@ static json_t *explain_exclusion(const struct assessment *assessment, const stru
 
 	if (describe_own_obstacle(assessment, loss, primitive, node, &reason))
 		return json_sanitized_string(reason.data);
-	followed = followed_primitives(cib, &assessment->links, primitive->id);
+	followed = followed_primitives(cib, assessment->input->links, primitive->id);
 	for (size_t i = 0; i < cib->primitive_count; i++)
 		if (followed[i] &&
 		    describe_own_obstacle(assessment, loss, &cib->primitives[i], node, &reason))
@@ -366,7 +365,7 @@ static void assess_redundant_service(struct assessment *assessment,
 	json_t *candidates = json_object_get(result, "candidates");
 	AUTO_BUF struct buf reason = BUF_INIT;
 
-	if (describe_missing_promotable(assessment->input->cib, &assessment->links, primitive,
+	if (describe_missing_promotable(assessment->input->cib, assessment->input->links, primitive,
 					&reason)) {
 		result_set_impossible(result, true, reason.data);
 		return;
@@ -415,7 +414,6 @@ json_t *failover_assess(const struct failover_input *input)
 {
 	AUTO_JSON json_t *serving_nodes = json_object(), *results = json_object();
 	struct assessment assessment = {.input = input,
-					.links = DEPENDENCIES_INIT,
 					.serving_nodes = serving_nodes,
 					.results = results,
 					.quorum_obstacle = BUF_INIT,
@@ -424,22 +422,21 @@ json_t *failover_assess(const struct failover_input *input)
 
 	if (!can_be_assessed(input->state))
 		return list;
-	dependencies_read(input->cib, &assessment.links);
 	describe_quorum_obstacle(input, &assessment.quorum_obstacle);
 	assess_services(&assessment);
 	CIB_EACH_PRIMITIVE(primitive, input->cib)
 		if (json_object_get(results, primitive->id))
 			json_append(list, json_incref(json_object_get(results, primitive->id)));
-	dependencies_release(&assessment.links);
 	buf_release(&assessment.quorum_obstacle);
 	return list;
 }
 
-json_t *failover_assess_live(struct cib *cib, struct cluster_state *state,
-			     const json_t *daemon_statuses, const struct votes *votes,
-			     const struct deadline *deadline)
+json_t *failover_assess_live(struct cib *cib, const struct dependencies *links,
+			     struct cluster_state *state, const json_t *daemon_statuses,
+			     const struct votes *votes, const struct deadline *deadline)
 {
 	struct failover_input input = {.cib = cib,
+				       .links = links,
 				       .state = state,
 				       .daemon_statuses = daemon_statuses,
 				       .votes = *votes,

@@ -23,6 +23,7 @@
 
 #include <jansson.h>
 
+#include "cli/cluster/links.h"
 #include "cli/cluster/state.h"
 #include "cli/cluster/votes.h"
 
@@ -31,6 +32,7 @@
 
 struct failover_input {
 	const struct cib *cib;
+	const struct dependencies *links;
 	const struct cluster_state *state;
 	const json_t *daemon_statuses; /* by_instance_id of struct daemon_statuses; may be NULL */
 	struct votes votes;
@@ -47,6 +49,6 @@ json_t *failover_assess(const struct failover_input *input);
  * The same for the running cluster. It adds the pending starts to the state, and may disable
  * probes in this copy of the CIB.
  */
-json_t *failover_assess_live(struct cib *cib, struct cluster_state *state,
-			     const json_t *daemon_statuses, const struct votes *votes,
-			     const struct deadline *deadline);
+json_t *failover_assess_live(struct cib *cib, const struct dependencies *links,
+			     struct cluster_state *state, const json_t *daemon_statuses,
+			     const struct votes *votes, const struct deadline *deadline);

@@ -9,7 +9,11 @@
 static inline json_t *summarize_evidence(const struct evidence *evidence)
 {
 	AUTO_PROBLEM_LIST struct problem_list problems = PROBLEM_LIST_INIT;
+	CLEANUP(dependencies_release) struct dependencies links = DEPENDENCIES_INIT;
+	struct evidence complete = *evidence;
 
-	problems_find(evidence, &problems);
-	return summary_make(evidence, &problems);
+	dependencies_read(evidence->cib, &links);
+	complete.links = links;
+	problems_find(&complete, &problems);
+	return summary_make(&complete, &problems);
 }

@@ -51,6 +51,7 @@ static void scene_release(struct scene *scene)
 	json_decref(scene->summary);
 	json_decref(scene->failover);
 	state_release(&scene->state);
+	dependencies_release(&scene->status.links);
 	cib_release(&scene->cib);
 }
 
@@ -66,12 +67,14 @@ static void assess(struct scene *scene, const struct planted *planted, struct fa
 	assert_int_equal(cib_parse(xml.data, xml.length, NULL, &scene->cib), 0);
 	assert_int_equal(state_read(&scene->cib, &deadline, NULL, &scene->state), 0);
 	assert_int_equal(pending_starts_detect(&scene->cib, &deadline, NULL, &scene->state), 0);
+	scene->status = (struct evidence){.state = &scene->state, .cib = &scene->cib};
+	dependencies_read(&scene->cib, &scene->status.links);
 	input.cib = &scene->cib;
+	input.links = &scene->status.links;
 	input.state = &scene->state;
 	input.deadline = input.deadline ?: &deadline;
 	scene->failover = failover_assess(&input);
-	scene->status = (struct evidence){
-		.state = &scene->state, .cib = &scene->cib, .failover = scene->failover};
+	scene->status.failover = scene->failover;
 	scene->problems = PROBLEM_LIST_INIT;
 	problems_find(&scene->status, &scene->problems);
 	scene->summary = summary_make(&scene->status, &scene->problems);

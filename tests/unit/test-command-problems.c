@@ -33,6 +33,7 @@ static void scene_release(struct scene *scene)
 	record_release(&scene->corosync);
 	json_decref(scene->daemons);
 	state_release(&scene->state);
+	dependencies_release(&scene->evidence.links);
 	cib_release(&scene->cib);
 }
 
@@ -58,6 +59,7 @@ static void diagnose(struct scene *scene, const struct planted *planted, const c
 					    .daemon_statuses = scene->daemons,
 					    .corosync_settings = &scene->corosync,
 					    .votes = votes_parse(votes)};
+	dependencies_read(&scene->cib, &scene->evidence.links);
 	scene->problems = PROBLEM_LIST_INIT;
 	problems_find(&scene->evidence, &scene->problems);
 }

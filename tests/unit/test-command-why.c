@@ -34,6 +34,7 @@ static int run(const struct planted *planted, const char *name, struct fault *fa
 	planted_read("sound.xml", planted, &text);
 	assert_int_equal(cib_parse(text.data, text.length, NULL, &cib), 0);
 	assert_int_equal(cluster_snapshot_read(&snapshot, NULL), 0);
+	dependencies_read(&cib, &snapshot.dependencies);
 	return explain_resources(&snapshot, name, fault, explanation);
 }
 
