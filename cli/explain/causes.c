@@ -579,7 +579,10 @@ static int append_other_causes(const struct diagnosis *diagnosis, int simulation
 {
 	AUTO_CIB struct cib cib = CIB_INIT;
 	CLEANUP(cluster_snapshot_release)
-	struct cluster_snapshot snapshot = {.cib = &cib, .deadline = diagnosis->snapshot->deadline};
+	struct cluster_snapshot snapshot = {.cib = &cib,
+					    .deadline = diagnosis->snapshot->deadline,
+					    .corosync_settings =
+						    diagnosis->snapshot->corosync_settings};
 	AUTO_FINDINGS struct findings next = {.use_crmsh = diagnosis->findings->use_crmsh};
 	AUTO_BUF struct buf text = BUF_INIT;
 	struct blocking_settings blockers = {.count = 0};

@@ -203,10 +203,15 @@ bool fixes_add_status_command(struct fixes *fixes, const struct resource_state *
 	return true;
 }
 
-void fixes_add_node_start(struct fixes *fixes, const char *node)
+/* The client stops with Corosync, and only a reboot starts it again. */
+void fixes_add_node_start(struct fixes *fixes, const struct record *corosync_settings,
+			  const char *node)
 {
 	fixes_add(fixes, FIX_RETURN_TO_SERVICE,
-		  "systemctl start pacemaker   # on %s, once it is up", node);
+		  corosync_settings && record_get(corosync_settings, "quorum.device.model") ?
+			  "systemctl start pacemaker corosync-qdevice   # on %s, once it is up" :
+			  "systemctl start pacemaker   # on %s, once it is up",
+		  node);
 }
 
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource)

@@ -13,6 +13,7 @@
 #include "cli/check/findings.h"
 #include "cli/cluster/links.h"
 #include "cli/cluster/state.h"
+#include "ocf/record.h"
 
 /* One snapshot of the CIB, and what Pacemaker's tools report about it. */
 struct cluster_snapshot {
@@ -28,7 +29,8 @@ struct cluster_snapshot {
 	const struct deadline *deadline;		       /* for further simulations */
 	struct scheduler_result *schedule_without_utilization; /* the last such simulation; owned */
 	struct prerequisite_status *prerequisite_cache;	       /* by resource of the state; owned */
-	const json_t *fencing_failures; /* see fencing/fencing.h; NULL for a saved CIB */
+	const json_t *fencing_failures;		/* see fencing/fencing.h; NULL for a saved CIB */
+	const struct record *corosync_settings; /* NULL if they are unknown */
 };
 
 /*
@@ -123,8 +125,9 @@ void append_published_reasons(const struct diagnosis *diagnosis, const char *suf
 bool fixes_add_status_command(struct fixes *fixes, const struct resource_state *resource,
 			      const char *node);
 
-/* Adds the command that starts the cluster on a node. It needs neither pcsd nor ssh. */
-void fixes_add_node_start(struct fixes *fixes, const char *node);
+/* Adds the command that starts the cluster on a node, with the client of its quorum device. The settings may be NULL. */
+void fixes_add_node_start(struct fixes *fixes, const struct record *corosync_settings,
+			  const char *node);
 
 /* Adds the command that clears a resource's failure. `option` is "cleanup", or "refresh" for a probe. */
 void fixes_add_cleanup(struct fixes *fixes, const char *option, const char *resource);

@@ -27,7 +27,8 @@ static bool excluded_by_node_state(const struct diagnosis *diagnosis, const xmlN
 		fixes_add_deletion(&exclusion->fixes, exclusion->blocking_setting);
 	} else if (!strcmp(status, "offline") && xml_attr_equals(node, "type", "member")) {
 		buf_adds(&exclusion->text, status);
-		fixes_add_node_start(&exclusion->fixes, name);
+		fixes_add_node_start(&exclusion->fixes, diagnosis->snapshot->corosync_settings,
+				     name);
 	} else {
 		buf_adds(&exclusion->text, !strcmp(status, "shutdown") ? "shutting down" : status);
 		if (xml_attr_is_true(node, "unclean"))

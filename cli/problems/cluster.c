@@ -9,7 +9,6 @@
 #include "cli/cluster/backup.h"
 #include "cli/explain/diagnosis.h"
 #include "cli/problems/finders.h"
-#include "cli/problems/remedies.h"
 
 #define LIBEXEC "/usr/libexec/quorate/"
 
@@ -102,7 +101,8 @@ static void add_lack_of_quorum(const struct evidence *evidence, struct problem_l
 			continue;
 		buf_addf(&absent, "%s %s", absent.length ? "" : ": it has no contact with",
 			 xml_attr_or_empty(node, "name"));
-		remedy_add_node_start(evidence, xml_attr_or_empty(node, "name"), &remedy);
+		fixes_add_node_start(&remedy, evidence->corosync_settings,
+				     xml_attr_or_empty(node, "name"));
 	}
 	(void)describe_missing_device_vote(evidence, &device, &remedy);
 	if (!remedy.count)

@@ -120,6 +120,7 @@ static void collect_live_evidence(struct inspection *inspection, const struct de
 		evidence->votes = votes_read(deadline);
 		corosync_load(deadline, &inspection->corosync_settings);
 		evidence->corosync_settings = &inspection->corosync_settings;
+		inspection->snapshot.corosync_settings = evidence->corosync_settings;
 	}
 	if (!inspection->resource)
 		evidence->failover = failover_assess_live(&inspection->cib, &evidence->links, state,

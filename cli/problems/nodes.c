@@ -4,7 +4,6 @@
 #include "cli/explain/diagnosis.h"
 #include "cli/fencing/fencing.h"
 #include "cli/problems/finders.h"
-#include "cli/problems/remedies.h"
 #include "command/json_members.h"
 
 static void add_unclean_node(const struct evidence *evidence, const xmlNode *node,
@@ -63,7 +62,7 @@ static void add_offline_node(const struct evidence *evidence, const xmlNode *nod
 	else
 		problem = problem_add(list, PROBLEM_NODE_OFFLINE, "", name, "%s is offline", name);
 	if (xml_attr_equals(node, "type", "member"))
-		remedy_add_node_start(evidence, name, &problem->remedy);
+		fixes_add_node_start(&problem->remedy, evidence->corosync_settings, name);
 	else
 		fixes_add(&problem->remedy, FIX_OTHER, "quorate why %s", name);
 }
@@ -95,10 +94,10 @@ static void find_node_state(const struct evidence *evidence, const xmlNode *node
 	else if (!strcmp(status, "offline") && !xml_get_attr(node, "id_as_resource"))
 		add_offline_node(evidence, node, list);
 	else if (!strcmp(status, "shutdown"))
-		remedy_add_node_start(evidence, name,
-				      &problem_add(list, PROBLEM_NODE_SHUTDOWN, "", name,
-						   "%s is shutting down", name)
-					       ->remedy);
+		fixes_add_node_start(&problem_add(list, PROBLEM_NODE_SHUTDOWN, "", name,
+						  "%s is shutting down", name)
+					      ->remedy,
+				     evidence->corosync_settings, name);
 	else if (!strcmp(status, "maintenance"))
 		add_planned_state(evidence, name, PROBLEM_NODE_MAINTENANCE, status, list);
 	else if (!strcmp(status, "standby") && !xml_attr_is_true(node, "standby_onfail"))

@@ -7,17 +7,6 @@
 #include "cli/legacy_phrases.h"
 #include "command/memory.h"
 
-/* The client stops with Corosync, and only a reboot starts it again. */
-void remedy_add_node_start(const struct evidence *evidence, const char *node, struct fixes *remedy)
-{
-	if (evidence_corosync_setting(evidence, "quorum.device.model"))
-		fixes_add(remedy, FIX_RETURN_TO_SERVICE,
-			  "systemctl start pacemaker corosync-qdevice   # on %s, once it is up",
-			  node);
-	else
-		fixes_add_node_start(remedy, node);
-}
-
 static void add_applier_start(const struct evidence *evidence, const char *id,
 			      struct problem *report)
 {

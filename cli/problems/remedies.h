@@ -5,8 +5,5 @@
 #include "cli/problems/evidence.h"
 #include "cli/problems/problem.h"
 
-/* Adds the command that starts the cluster on a node, with the client of its quorum device. */
-void remedy_add_node_start(const struct evidence *evidence, const char *node, struct fixes *remedy);
-
 /* Adds what ends the problem that an agent has published, or else the command that shows more. */
 void remedy_add_for_report(const struct evidence *evidence, struct problem *report);
