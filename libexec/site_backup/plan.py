@@ -7,7 +7,7 @@ import time
 from typing import Any, Dict, List, NamedTuple, Optional
 
 from .programs import Failure, format_time
-from .repository import Repository, Snapshot
+from .repository import MANIFEST_PART, Repository, Snapshot, lacks_part
 from .schedule import is_in_future
 from .server import DIALECTS
 
@@ -41,7 +41,8 @@ class Catalog:
 
     def __init__(self, repository: Repository) -> None:
         self.repository = repository
-        self.backups = repository.backups()
+        self.snapshots = repository.snapshots()
+        self.backups = [snapshot for snapshot in self.snapshots if snapshot.part == MANIFEST_PART]
         self.manifests: Dict[Snapshot, Json] = {}
         if not self.backups:
             raise Failure("the repository contains no complete backup")
@@ -50,6 +51,11 @@ class Catalog:
         if backup not in self.manifests:
             self.manifests[backup] = self.repository.read_manifest(backup)
         return self.manifests[backup]
+
+    def require_stored(self, backup: str, name: str, part: Json) -> None:
+        """restic's own check does not notice that a snapshot has been deleted."""
+        if lacks_part(part, self.snapshots):
+            raise Failure(f"the backup {backup} has lost its snapshot of {name}; name another backup from site-backup list")
 
     def choose(self, name: str, before: Optional[int]) -> Json:
         """Returns the manifest of the named backup, or else of the first that started after that time, or else of the last."""
@@ -66,7 +72,9 @@ class Catalog:
     def plan_database(self, resource: str, manifest: Json, before: Optional[int], base_name: str) -> DatabasePlan:
         """A recovery starts from the last backup before the time that some logs continue. It prefers one that matches its position."""
         if before is None:
-            return DatabasePlan(manifest["id"], manifest["databases"][resource])
+            plan = DatabasePlan(manifest["id"], manifest["databases"][resource])
+            self.require_stored(plan.backup, resource, plan.data)
+            return plan
         plans: List[DatabasePlan] = []
         failures: List[Failure] = []
         for backup in reversed([backup for backup in self.backups if backup.started < before and base_name in ("", backup.backup)]):
@@ -74,6 +82,7 @@ class Catalog:
             if not base.database or base.data["time"] >= before:
                 continue
             try:
+                self.require_stored(base.backup, resource, base.data)
                 plans.append(self.plan_replay(resource, base, before))
             except Failure as failure:
                 failures.append(failure)
@@ -93,7 +102,7 @@ class Catalog:
             if not database or database["server"] != server or database["logs"]["time"] < before:
                 continue
             logs = database["logs"]
-            if DIALECTS[server].logs_continue(base.data["position"], logs["before"], logs["after"]):
+            if not lacks_part(logs, self.snapshots) and DIALECTS[server].logs_continue(base.data["position"], logs["before"], logs["after"]):
                 return base._replace(logs=logs, logs_description=f" and the binary logs of {backup.backup} before {format_time(before)}")
             reason = f"no later backup has binary logs that reach back to {base.backup}; make one on another node, or restore that backup without a time"
         raise Failure(f"cannot recover {resource} to {format_time(before)}: {reason}")

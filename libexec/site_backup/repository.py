@@ -73,6 +73,11 @@ def named_snapshots(entry: Json) -> Iterator[str]:
             yield value
 
 
+def lacks_part(entry: Json, stored: Sequence[Snapshot]) -> bool:
+    """Returns whether a manifest, or an entry in it, refers to a snapshot that is not stored."""
+    return not all(any(found.id.startswith(part) for found in stored) for part in named_snapshots(entry))
+
+
 def has_vanished(error: Json, directory: str, since: float) -> bool:
     """A cache recreates its files, so the file may exist again. restic 0.14 gives an error number, or no cause at all."""
     cause = error.get("error") or {}
@@ -208,8 +213,7 @@ class NewBackup:
         return saved_snapshot(output)
 
     def complete(self, manifest: Json) -> None:
-        stored = [snapshot.id for snapshot in self.repository.snapshots() if snapshot.backup == self.id]
-        if not all(any(found.startswith(part) for found in stored) for part in named_snapshots(manifest)):
+        if lacks_part(manifest, self.repository.snapshots()):
             raise Failure("a part of this backup has disappeared from the repository")
         version = MANIFEST_VERSION if any("physical" in database for database in manifest["databases"].values()) else 1
         with self.start_stream(MANIFEST_PART, MANIFEST_FILE) as restic:

@@ -104,6 +104,7 @@ def restore(repository: Repository, request: Request) -> None:
     if len(databases) > 1:
         raise Failure(f"the backup contains the databases {', '.join(databases)}; restore one at a time, each with its --socket")
     for name, directory in directories.items():
+        catalog.require_stored(manifest["id"], name, directory)
         require_trusted_path(directory["path"])
         if has_content(directory["path"]) and name not in replaceable:
             raise Failure(f"refusing to restore: {directory['path']} is not empty")
@@ -137,7 +138,10 @@ def restore(repository: Repository, request: Request) -> None:
 def extract_configuration(repository: Repository, backup: str, target: Path) -> None:
     if target.exists():
         raise Failure(f"cannot extract the configuration: {target} exists")
-    configuration = Catalog(repository).choose(backup, None)["configuration"]
+    catalog = Catalog(repository)
+    manifest = catalog.choose(backup, None)
+    configuration = manifest["configuration"]
+    catalog.require_stored(manifest["id"], "the configuration", configuration)
     target.mkdir(mode=0o700, parents=True)
     repository.extract(configuration["snapshot"], str(target))
     (target / "cib.xml").write_text(configuration["cib"] + "\n", "utf-8")
