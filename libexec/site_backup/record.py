@@ -59,6 +59,11 @@ def change_set(operation: str, values: Dict[str, str]) -> None:
     query("cibadmin", *operation.split(), "--scope", "crm_config", "--xml-text", ElementTree.tostring(element).decode())
 
 
+def without_running_backup(configuration: str) -> str:
+    """A backup saves the CIB while it is running. In a cluster that returns to that CIB, it would count as cut off, and block others."""
+    return re.sub(rf'\s*<nvpair [^>]*name="{property_name("running")}"[^>]*/>', "", configuration)
+
+
 def plain_text(value: object) -> str:
     """Returns one short line of ASCII without the characters that the cluster shells would have to quote."""
     return " ".join(re.sub(r"""[^ -~]|["'\\<>&$`]""", " ", str(value)).split())[:TEXT_MAX]

@@ -15,6 +15,7 @@ from .dump_restore import drop_databases, load_dump
 from .physical_restore import require_suitable_server, restore_physical_backup
 from .plan import Catalog, DatabasePlan
 from .programs import Failure, warn
+from .record import without_running_backup
 from .replay import TEMPORARY_DIRECTORY
 from .repository import Repository
 from .server import SYSTEM_SCHEMAS, Server
@@ -144,4 +145,4 @@ def extract_configuration(repository: Repository, backup: str, target: Path) -> 
     catalog.require_stored(manifest["id"], "the configuration", configuration)
     target.mkdir(mode=0o700, parents=True)
     repository.extract(configuration["snapshot"], str(target))
-    (target / "cib.xml").write_text(configuration["cib"] + "\n", "utf-8")
+    (target / "cib.xml").write_text(without_running_backup(configuration["cib"]) + "\n", "utf-8")
