@@ -25,5 +25,5 @@ bool problem_print_consequences(const struct problem_list *list, const struct pr
 /* Appends the line that replaces the causes if there are none. It claims less if something was not examined. */
 void problems_print_none(const struct problem_list *list, struct buf *text);
 
-/* Returns a new object with "serving", "verdict" and "problems". docs/command.md describes them. */
+/* Returns a new object with "serving", "verdict" and "problems". quorate.8 describes them. */
 json_t *problems_to_json(const struct problem_list *list);

@@ -16,7 +16,7 @@
 
 /*
  * Monitoring polls this. The nodes that serve something share the simulations, but each gets at least one.
- * docs/command.md states the number.
+ * docs/design/diagnosis.md states the number.
  */
 #define SIMULATIONS_MAX 12
 
