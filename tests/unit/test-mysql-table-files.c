@@ -72,6 +72,34 @@ static void test_clone_refuses_other_engines_in_a_linked_database(void **state)
 	assert_non_null(strstr(fault.reason, "table app/t empty"));
 }
 
+static void test_changes_that_the_backup_tool_misses_reject_a_copy(void **state)
+{
+	static const struct {
+		const char *log, *named;
+	} cases[] = {
+		{"", NULL},
+		{"T\tCREATE\tInnoDB\t0\tAria\tCSV\tid\t\t0\t\t\t\n", NULL},
+		{"T\tDROP\tDATABASE\t0\tapp2\t\t\nT\tCREATE\tDATABASE\t0\tapp\t\t\n", NULL},
+		{"T\tCREATE\tDATABASE\t0\tapp\t\t\nT\tDROP\tDATABASE\t0\tapp\t\t\n", NULL},
+		{"T\tDROP\tDATABASE\t0\tapp\t\t\nT\tCREATE\tDATABASE\t0\tapp\t\t\n",
+		 "database app "},
+		{"T\tCREATE\tAria\t0\tapp\tt\tid\t\t0\t\t\t\n", "table app.t "},
+		{"T\tALTER\tInnoDB\t0\tapp\tt\tid\tMyISAM\t0\tapp\tt\tid\n", "table app.t "},
+	};
+	struct scratch *scratch = *state;
+
+	assert_int_equal(table_files_check_changes_during_backup(scratch->directory, NULL), 0);
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct fault fault = FAULT_INIT;
+
+		scratch_write(scratch, "ddl.log", cases[i].log);
+		assert_int_equal(table_files_check_changes_during_backup(scratch->directory,
+									 &fault),
+				 cases[i].named ? -EAGAIN : 0);
+		assert_non_null(strstr(fault.reason, cases[i].named ?: ""));
+	}
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
 
 int main(void)
@@ -79,6 +107,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(test_stable_tables_are_listed_with_their_data_files),
 		TEST(test_clone_refuses_other_engines_in_a_linked_database),
+		TEST(test_changes_that_the_backup_tool_misses_reject_a_copy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -202,6 +202,8 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 		r = donor_stream_backup_as_user(p, tls, NULL);
 	}
 	if (!r)
+		r = table_files_check_changes_during_backup(c->datadir, p->ctx.fault);
+	if (!r)
 		r = donor_send_table_list(p, tls, &start);
 	return r ? r : tls_psk_send(tls, COPY_MESSAGE_END, NULL, 0, p->ctx.fault);
 }

@@ -39,3 +39,9 @@ int table_files_measure_nontransactional(const char *datadir, long long *bytes, 
  * table_files_check_copyable().
  */
 int table_files_check_copyable_from_replica(const char *datadir, struct fault *fault);
+
+/*
+ * Checks the server's log of the schema changes during the last backup, for those after which that backup may
+ * lack a table. Returns 0, -EAGAIN with a fault that names the table or database, or another -errno with the fault set.
+ */
+int table_files_check_changes_during_backup(const char *datadir, struct fault *fault);
