@@ -14,6 +14,7 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "mysql/copy/stream_filter.h"
 #include "mysql/copy/table_files.h"
 #include "scratch.h"
 
@@ -100,6 +101,31 @@ static void test_changes_that_the_backup_tool_misses_reject_a_copy(void **state)
 	}
 }
 
+#define DATA_CHUNK(path)                                                                           \
+	"XBSTCK01\0P\4\0\0\0" path "\3\0\0\0\0\0\0\0"                                              \
+	"offset..csum"                                                                             \
+	"abc"
+#define END_CHUNK(path) "XBSTCK01\0E\4\0\0\0" path
+#define UNKNOWN_CHUNK "XBSTCK01\0?\0\0\0\0"
+
+static void test_hidden_directories_are_removed_from_a_stream(void **state)
+{
+	static const char stream[] = DATA_CHUNK(".c/f") DATA_CHUNK("./db") END_CHUNK(".c/f")
+		END_CHUNK("db/t") UNKNOWN_CHUNK END_CHUNK(".c/f");
+	static const char wanted[] = DATA_CHUNK("./db") END_CHUNK("db/t")
+		UNKNOWN_CHUNK END_CHUNK(".c/f");
+
+	for (size_t split = 0; split < sizeof(stream); split++) {
+		struct stream_filter filter = {};
+		AUTO_BUF struct buf output = BUF_INIT;
+
+		stream_filter_add(&filter, stream, split, &output);
+		stream_filter_add(&filter, stream + split, sizeof(stream) - split, &output);
+		assert_int_equal(output.length, sizeof(wanted));
+		assert_memory_equal(output.data, wanted, sizeof(wanted));
+	}
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, scratch_setup, scratch_teardown)
 
 int main(void)
@@ -108,6 +134,7 @@ int main(void)
 		TEST(test_stable_tables_are_listed_with_their_data_files),
 		TEST(test_clone_refuses_other_engines_in_a_linked_database),
 		TEST(test_changes_that_the_backup_tool_misses_reject_a_copy),
+		TEST(test_hidden_directories_are_removed_from_a_stream),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

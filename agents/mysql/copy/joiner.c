@@ -18,6 +18,7 @@
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/rebuild.h"
 #include "mysql/copy/staging.h"
+#include "mysql/copy/stream_filter.h"
 #include "mysql/copy/table_files.h"
 #include "mysql/copy/tls.h"
 #include "mysql/server/process.h"
@@ -40,6 +41,7 @@ struct joiner {
 	struct server_status replica_status; /* of a replica that may be the donor */
 	struct server_status primary_status; /* the primary after local replication stopped */
 	struct buf required_files; /* the donor's table files, each terminated by a NUL byte */
+	struct stream_filter stream_filter;
 };
 
 static void joiner_release(struct joiner *j)
@@ -174,6 +176,21 @@ static int joiner_drop_privileges(struct joiner *j)
 	return 0;
 }
 
+static int unpack_stream_data(struct joiner *j, const char *bytes, size_t length,
+			      struct subprocess *unpack)
+{
+	AUTO_BUF struct buf wanted = BUF_INIT;
+	int r;
+
+	stream_filter_add(&j->stream_filter, bytes, length, &wanted);
+	if (buf_error(&wanted))
+		return fault_no_memory(j->ctx->fault);
+	r = file_write_fd(unpack->parent_pipe_fd, wanted.data, wanted.length);
+	if (r && subprocess_finish(unpack, j->ctx->fault)) /* mbstream's own message says more */
+		return -EIO;
+	return fault_set_errno(j->ctx->fault, r, "%s", unpack->program);
+}
+
 /* Handles one message. Returns 0, 1 when the stream is complete, or -errno. */
 static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct subprocess *unpack)
 {
@@ -193,10 +210,7 @@ static int receive_message(struct joiner *j, struct tls_psk_conn *tls, struct su
 	case COPY_MESSAGE_STREAM_DATA:
 		j->process->bytes_done += (long long)length;
 		copy_process_report_progress(j->process, false, "receive");
-		r = file_write_fd(unpack->parent_pipe_fd, message, length);
-		if (r && subprocess_finish(unpack, fault)) /* mbstream's own message says more */
-			return -EIO;
-		return fault_set_errno(fault, r, "%s", unpack->program);
+		return unpack_stream_data(j, message, length, unpack);
 	case COPY_MESSAGE_END:
 		copy_process_report_progress(j->process, true, "receive");
 		return 1;
