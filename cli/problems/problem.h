@@ -59,6 +59,7 @@ enum problem_kind {
 	/* A resource does not serve. */
 	PROBLEM_INACTIVE, /* by intention */
 	PROBLEM_DOWN,
+	PROBLEM_ROLE_UNKNOWN,
 	PROBLEM_DEVICE_STOPPED,
 	PROBLEM_WITHHELD,
 	PROBLEM_NO_WRITES,
