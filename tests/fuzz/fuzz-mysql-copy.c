@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the input from other nodes and from the processes that make full copies: message headers,
- * requests, progress lines, and the options that a backup may inherit.
+ * requests, progress lines, the options that a backup may inherit, and the backup's stream.
  */
 
 #include <stdint.h>
@@ -12,6 +12,7 @@
 #include "base/deadline.h"
 #include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
+#include "mysql/copy/stream_filter.h"
 #include "mysql/copy/tls.h"
 #include "mysql/watcher/output.h"
 
@@ -52,6 +53,20 @@ static void try_options(const char *text)
 	}
 }
 
+/* The filter only removes bytes, and its result does not depend on how the stream is divided into messages. */
+static void try_stream(const char *stream, size_t size)
+{
+	AUTO_BUF struct buf whole = BUF_INIT, bytewise = BUF_INIT;
+	struct stream_filter filter = {};
+
+	stream_filter_add(&filter, stream, size, &whole);
+	filter = (struct stream_filter){};
+	for (size_t i = 0; i < size; i++)
+		stream_filter_add(&filter, stream + i, 1, &bytewise);
+	demand(whole.length <= size && whole.length == bytewise.length &&
+	       !memcmp(whole.data, bytewise.data, whole.length));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	AUTO_FREE char *text = strndup((const char *)data, size);
@@ -63,6 +78,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		demand(length <= TLS_PSK_MESSAGE_MAX && kind);
 	if (!text)
 		return 0;
+	try_stream((const char *)data, size);
 	try_line(text);
 	try_options(text);
 	if (!copy_parse_backup_request(text, &request))
