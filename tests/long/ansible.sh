@@ -11,6 +11,7 @@
 #	playbook NAME [ARGUMENT...]    runs a file or a collection's playbook; its output is in $work/output
 #	interrupted_at TASK NAME ...   runs a playbook, and interrupts it as Ctrl-C does when that task starts
 #	changed_tasks                  prints the number of changes in that output, for each host
+#	services                       prints what a run of another release's playbooks must not change
 #	refused WHAT TEXT ARGUMENT...  checks that the playbook fails with that text, and that no node has changed
 #	check_idempotent               checks that site.yml reports no change and makes none, with and without --check
 #	check_no_secret_in_output      of any playbook so far
@@ -133,6 +134,21 @@ state_of_nodes()
 		on "$node" sh -c 'find /etc /var/lib/dpkg/status -type f -exec cksum {} + | sort
 			pidof corosync pacemakerd mariadbd
 			cat /run/nginx.pid
+			cibadmin --query --scope configuration | grep -v quorate-ledger' 2>&1 | sed "s/^/$node: /"
+	done
+}
+
+# What must survive a run of another release. The replication state in the CIB changes with every commit.
+services()
+{
+	local node
+
+	for node in "${nodes[@]}"; do
+		on "$node" sh -c 'pidof corosync pacemakerd mariadbd
+			cat /run/nginx.pid
+			cksum /etc/quorate/*.secret /etc/quorate/site.pem /etc/corosync/*.conf /etc/corosync/authkey
+			systemctl is-enabled pcsd
+			systemctl is-active pcsd
 			cibadmin --query --scope configuration | grep -v quorate-ledger' 2>&1 | sed "s/^/$node: /"
 	done
 }

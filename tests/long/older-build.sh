@@ -20,6 +20,15 @@ build_older()
 		env -u BUILD -u MAKEFLAGS make -C "$older" B=build CFLAGS=-O1 "${missing[@]}"
 )
 
+# Prints a directory that contains the commit's Debian packages. They have a source tree of their own, because the
+# checksum of tests/lab/packages would include the build of build_older.
+older_packages()
+(
+	exec {lock}>"$older.lock" && flock "$lock" || exit
+	mkdir -p "$older-packages" && git -C "$TOP" archive "$FROM" | tar x -C "$older-packages" &&
+		env -u BUILD -u MAKEFLAGS "$older-packages/tests/lab/packages"
+)
+
 # For cluster_up. A node runs the older programs until /var/log/upgraded exists on it.
 either_agent()
 {

@@ -39,16 +39,22 @@ install_scripts()
 	done' sh "${@:2}"
 }
 
+# install_release_scripts NODE SOURCES BUILD: the contents of that release's /usr/libexec/quorate.
+install_release_scripts()
+{
+	install_scripts "$1" "$3"/libexec/{check-web,quorate-readyd} "$2"/libexec/* &&
+		on "$1" rsync --recursive --checksum --delete "$2/libexec/site_backup" /usr/libexec/quorate/
+}
+
 install_previous_release()
 {
-	install_scripts "$1" "$older"/libexec/* && on "$1" mount --bind "$older/build" "$work/installed"
+	install_release_scripts "$1" "$older" "$older/build" && on "$1" mount --bind "$older/build" "$work/installed"
 }
 
 # The scripts come last, because they run programs that the earlier release lacks.
 install_this_release()
 {
-	on "$1" mount --bind "$BUILD" "$work/installed" &&
-		install_scripts "$1" "$BUILD"/libexec/{check-web,quorate-readyd} "$TOP"/libexec/*
+	on "$1" mount --bind "$BUILD" "$work/installed" && install_release_scripts "$1" "$TOP" "$BUILD"
 }
 
 previous_recipe_up()
@@ -57,11 +63,11 @@ previous_recipe_up()
 
 	check_root
 	check "the earlier release $FROM builds" build_older build/agents/{vip,ipvs,rsync,mysql} build/fence/fence_digitalocean \
-		build/libexec/quorate{,-ipvs,-ipvsd,-mysql,-rsync,-vipd}
+		build/agents/track build/libexec/check-web build/libexec/quorate{,-ipvs,-ipvsd,-mysql,-readyd,-rsync,-vipd}
 	((check_failed == 0)) || check_done
 	recipe_up "$@"
 	for node in "${nodes[@]}"; do
-		need "setup: the earlier release's scripts are installed on $node" install_scripts "$node" "$older"/libexec/*
+		need "setup: the earlier release's scripts are installed on $node" install_release_scripts "$node" "$older" "$older/build"
 	done
 }
 
@@ -94,6 +100,13 @@ runs_release()
 	done
 }
 
+# runs_readiness_daemon NODE BUILD: the running daemon is that build's.
+runs_readiness_daemon()
+{
+	# shellcheck disable=SC2016 # expanded on the node
+	on "$1" sh -c 'cmp "/proc/$(pidof -s quorate-readyd)/exe" "$0"' "$2/libexec/quorate-readyd"
+}
+
 # Differs after a server has been restarted or an address has moved.
 services()
 {
@@ -111,7 +124,7 @@ upgrade()
 	before=$(services)
 	need "setup: this release is installed on $1" install_this_release "$1"
 	sleep 11 # the recipes' longest interval, so that each new agent monitors an old daemon
-	check "$1: the new agents start the readiness daemon" eventually 60 on "$1" pidof quorate-readyd
+	check "$1: the readiness daemon restarts with the new program" eventually 60 runs_readiness_daemon "$1" "$BUILD"
 	check "$1: clients are served by the new agents and the old daemons" clients_are_served
 	check "$1: the new quorate status succeeds with the old daemons" on "$1" quorate status
 	need "$1: the renew commands succeed" renew_daemons "$1"

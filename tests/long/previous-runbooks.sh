@@ -8,6 +8,8 @@
 # shellcheck source-path=SCRIPTDIR source=../cluster/runbook.sh
 . "${BASH_SOURCE[0]%/*}/../cluster/runbook.sh"
 
+readonly site_backup=/usr/libexec/quorate/site-backup
+
 previous_runbook()
 {
 	runbook "$older/docs/operations/$1.md"
@@ -87,9 +89,35 @@ runbook_database_backup()
 	need "setup: the table is changed by mistake" on n1 mariadb -e 'UPDATE site.saved SET id = 8'
 	step n1 'mariadb </var'
 	check "every server holds the restored row" eventually 60 all_return 'SELECT id FROM site.saved' 7
-	step n2 'cibadmin --query'
+	verify "after restoring a dump"
+}
+
+# A directory that all nodes see stands in for the other machine.
+schedule_backups()
+{
+	local node
+
+	for node in "${nodes[@]}"; do
+		need "setup: $node has the backup's settings" on "$node" sh -c \
+			'umask 077; printf "repository=%s\npassword=secret\n" "$0" >/etc/quorate/backup.conf' "$work/backups"
+	done
+	need "setup: the earlier release creates the repository" on n1 "$site_backup" init
+	need "setup: the earlier release schedules the backups" on n1 "$site_backup" enable
+	need "setup: the earlier release makes a backup" on n2 "$site_backup" run
+}
+
+# Each release extracts the latest backup, which the other release has made while only n2 is upgraded.
+runbook_scheduled_backup()
+{
+	local node
+
+	previous_runbook backup-and-restore
+	for node in n2 n1; do
+		check "$node extracts the latest backup" on "$node" sh -ec 'rm -rf /root/saved; "$0" extract /root/saved' "$site_backup"
+		check "$node makes a backup" on "$node" "$site_backup" run
+	done
 	step n2 'cibadmin --replace'
-	verify "after restoring a dump and the configuration"
+	verify "after restoring the configuration"
 }
 
 # The restore deletes newer files, so the uploads pause.
