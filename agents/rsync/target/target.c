@@ -10,6 +10,7 @@
 
 #include "base/deadline.h"
 #include "base/fault.h"
+#include "base/line.h"
 #include "daemon/loop.h"
 #include "rsync/config.h"
 #include "rsync/state/changes.h"
@@ -345,11 +346,18 @@ struct target_status target_get_status(const struct sync_target *t)
 	status.received_sequence = MAX(status.applied_sequence, t->fresh_files.received_sequence);
 	if (t->pass)
 		pass_progress(t->pass, &status.paths_done, &status.paths_total);
-	(void)snprintf(status.error, sizeof(status.error), "%s",
-		       t->failed_passes || rejected ? t->failure_reason :
-		       *t->path_failure_reason	    ? t->path_failure_reason :
-		       t->deletions_held	    ? t->deletion_hold_reason :
-						      large.progress_or_error);
+	if (t->failed_passes || rejected)
+		(void)STR_CONCAT(status.error, t->failure_reason);
+	else if (*t->path_failure_reason)
+		(void)STR_CONCAT(status.error, t->path_failure_reason);
+	else if (t->deletions_held)
+		(void)STR_CONCAT(status.error, t->deletion_hold_reason);
+	else if (t->last_result.deletions_awaiting_files && *large.progress_or_error &&
+		 !large.failing)
+		(void)STR_CONCAT(status.error, "deletions wait for earlier files; ",
+				 large.progress_or_error);
+	else
+		(void)STR_CONCAT(status.error, large.progress_or_error);
 	return status;
 }
 
