@@ -186,8 +186,8 @@ addresses.</longdesc>
     <parameter name="check_link_status" unique="0" required="0" reloadable="1">
       <longdesc lang="en">Check the carrier of the interface and of its parent device, such as the one
 under a VLAN, and the routes that the addresses depend on. A start fails
-without a carrier. In a cluster, the address moves only if another node is
-better.</longdesc>
+without a carrier, unless no other cluster node could do better. Likewise, a
+running address moves only if another node is better.</longdesc>
       <shortdesc lang="en">leave a node whose network is unusable</shortdesc>
       <content type="boolean" default="true"/>
     </parameter>

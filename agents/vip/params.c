@@ -211,8 +211,8 @@ const struct param vip_params[] = {
 		.brief = "leave a node whose network is unusable",
 		.help = "Check the carrier of the interface and of its parent device, such as the one "
 			"under a VLAN, and the routes that the addresses depend on. A start fails "
-			"without a carrier. In a cluster, the address moves only if another node is "
-			"better.",
+			"without a carrier, unless no other cluster node could do better. Likewise, a "
+			"running address moves only if another node is better.",
 	},
 	{
 		CONFIG_PARAM(PARAM_BOOLEAN, check_neighbors),
