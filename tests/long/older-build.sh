@@ -25,7 +25,7 @@ build_older()
 older_packages()
 (
 	exec {lock}>"$older.lock" && flock "$lock" || exit
-	mkdir -p "$older-packages" && git -C "$TOP" archive "$FROM" | tar x -C "$older-packages" &&
+	mkdir -p "$older-packages/build" && git -C "$TOP" archive "$FROM" | tar x -C "$older-packages" &&
 		env -u BUILD -u MAKEFLAGS "$older-packages/tests/lab/packages"
 )
 
