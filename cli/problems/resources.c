@@ -113,16 +113,24 @@ static void find_instance_problems(const struct evidence *evidence,
 
 /*
  * An unmanaged instance can be promoted although Pacemaker shows it as unpromoted: a reload is recorded as a start, and
- * maintenance mode cancels the monitor that would report the role.
+ * maintenance mode cancels the monitor that would report the role. A recorded demotion shows that no reload has followed.
  */
-static enum problem_kind kind_of_inactivity(const struct resource_state *resource)
+static enum problem_kind kind_of_inactivity(const struct cib *cib,
+					    const struct resource_state *resource)
 {
+	bool is_unmanaged = false;
+
 	if (instance_is_fence_device(resource->first_instance))
 		return PROBLEM_DEVICE_STOPPED;
-	STATE_EACH_INSTANCE(instance, resource)
-		if (instance->running && !instance->managed)
-			return PROBLEM_ROLE_UNKNOWN;
-	return PROBLEM_DOWN;
+	STATE_EACH_INSTANCE(instance, resource) {
+		if (!instance->running)
+			continue;
+		if (xml_find_child(cib_resource_history(cib, resource->id, instance->node),
+				   "lrm_rsc_op", "operation", "demote"))
+			return PROBLEM_DOWN;
+		is_unmanaged |= !instance->managed;
+	}
+	return is_unmanaged ? PROBLEM_ROLE_UNKNOWN : PROBLEM_DOWN;
 }
 
 /* The scheduler's explanation replaces the text and the remedy, if there is one. */
@@ -160,7 +168,8 @@ static void find_problems_of_instances(const struct evidence *evidence,
 		return;
 	if (!is_serving &&
 	    !problem_find_in_range(list, PROBLEM_DOWN, PROBLEM_DEVICE_STOPPED, first->id, NULL))
-		add_inactive_resource(kind_of_inactivity(resource), first, is_running, list);
+		add_inactive_resource(kind_of_inactivity(evidence->cib, resource), first,
+				      is_running, list);
 	else
 		(void)add_condition(list, PROBLEM_INSTANCE, first,
 				    is_running ? "not promoted" : "not running", "");
