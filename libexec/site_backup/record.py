@@ -60,7 +60,7 @@ def change_set(operation: str, values: Dict[str, str]) -> None:
 
 
 def without_running_backup(configuration: str) -> str:
-    """A backup saves the CIB while it is running. In a cluster that returns to that CIB, it would count as cut off, and block others."""
+    """A backup saves the CIB while it is running. After a return to that CIB, it would count as cut off, and block others."""
     return re.sub(rf'\s*<nvpair [^>]*name="{property_name("running")}"[^>]*/>', "", configuration)
 
 
