@@ -229,9 +229,16 @@ void context_unpublish_repl_state(struct context *ctx);
 
 /*
  * Makes `next` the cluster's replication state, and updates any outdated copies of it. Call
- * context_require_quorum() first. Fails like context_require_latest_repl_state().
+ * context_require_quorum() first. Fails like context_require_latest_repl_state(), or if the other of two
+ * primaries is changing the state or has changed it.
  */
 int context_write_repl_state(struct context *ctx, const struct repl_state *next);
+
+/*
+ * Withdraws the claim of an interrupted context_write_repl_state(), which would keep the other of two primaries from
+ * taking over. Does nothing without the lock. A failure is only logged.
+ */
+void context_withdraw_claim(struct context *ctx);
 
 /*
  * Writes `state` and ctx->repl to quorate.state in the data directory. This accepts a

@@ -154,6 +154,57 @@ static bool states_differ(const struct repl_state *a, const struct repl_state *b
 	       strcmp(a->disabled_events, b->disabled_events) || a->conflict != b->conflict;
 }
 
+/* Returns whether the other node is entitled to replace the current state too. */
+static bool peer_may_write_repl_state(const struct context *ctx)
+{
+	return context_is_dual_primary(ctx) && ctx->repl.sync_set.count > 1 &&
+	       node_names_has_all(&ctx->partition_members, &ctx->repl.sync_set);
+}
+
+/*
+ * pacemaker-attrd has no conditional update. A late announcement could replace that of the other node, which
+ * may already acknowledge commits alone. So the state must still be current while this node holds the only claim.
+ */
+static int claim_current_repl_state(struct context *ctx)
+{
+	const struct repl_state expected = ctx->repl;
+	int r;
+
+	run_record_update(ctx->call, state_claimed, true);
+	r = repl_store_claim(MAKE_REPL_STORE(ctx));
+	if (!r)
+		r = context_read_repl_state(ctx);
+	if (r || !repl_state_is_newer(&ctx->repl, &expected))
+		return r;
+	return context_fail(ctx, -ESTALE,
+			    "cannot update the replication state: %s has changed it meanwhile",
+			    ctx->repl.primary);
+}
+
+void context_withdraw_claim(struct context *ctx)
+{
+	struct fault fault = FAULT_INIT;
+	struct repl_store store = *MAKE_REPL_STORE(ctx);
+
+	if (!run_record_get(ctx->call, state_claimed) || ctx->call->lock_fd < 0)
+		return;
+	store.fault = &fault;
+	if (repl_store_withdraw_claim(&store))
+		context_log(ctx, LOG_WARNING, "%s", fault.reason);
+	else
+		run_record_update(ctx->call, state_claimed, false);
+}
+
+static int announce_repl_state(struct context *ctx, struct repl_state *next)
+{
+	int r = peer_may_write_repl_state(ctx) ? claim_current_repl_state(ctx) : 0;
+
+	if (!r)
+		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members, next);
+	context_withdraw_claim(ctx);
+	return r;
+}
+
 int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 {
 	const bool first = !ctx->repl.revision, changes = first || states_differ(next, &ctx->repl);
@@ -167,7 +218,7 @@ int context_write_repl_state(struct context *ctx, const struct repl_state *next)
 		/* A repetition keeps its revision, so that a member that misses it in a split is still current. */
 		written.revision += changes;
 		save_admission_in_advance(ctx, next);
-		r = repl_store_write_attrd(MAKE_REPL_STORE(ctx), &ctx->partition_members, &written);
+		r = announce_repl_state(ctx, &written);
 		if (r)
 			return r;
 		ctx->cib_repl_state_stale |= !repl_state_same_topology(&written, &ctx->repl);

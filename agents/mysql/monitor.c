@@ -673,6 +673,7 @@ int decide_and_act(struct observation *o)
 {
 	int r = 0;
 
+	context_withdraw_claim(&o->ctx);
 	while (!r) {
 		struct instance_facts facts;
 		struct decision decision;

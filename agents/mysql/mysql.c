@@ -159,6 +159,7 @@ static void mysql_save_state_before_stop(struct context *ctx, bool answers)
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	context_unpublish_repl_state(ctx);
 	impairment_withdraw(ctx);
+	context_withdraw_claim(ctx);
 	ctx->deadline = deadline_in(mysql_stop_step_timeout_ms(ctx->call));
 	if (answers && incomplete_transaction_abandon(ctx) < 0)
 		context_log_and_clear_fault(ctx, LOG_INFO);
@@ -415,12 +416,15 @@ static int mysql_notify(struct call *call)
 static struct role_state_verdict mysql_decide_state(const void *config, const void *observation,
 						    struct fault *fault)
 {
-	const struct instance_facts facts = observation_facts(observation);
+	const struct observation *o = observation;
+	const struct instance_facts facts = observation_facts(o);
 	const struct decision decision = decide_state_and_action(&facts);
 
-	observation_explain(observation, decision.diagnosis, fault);
+	observation_explain(o, decision.diagnosis, fault);
 	return (struct role_state_verdict){.state = decision.state,
-					   .needs_repair = decision.action != ACTION_NONE,
+					   .needs_repair =
+						   decision.action != ACTION_NONE ||
+						   run_record_get(o->ctx.call, state_claimed),
 					   .warning_only = decision.warning_only};
 }
 

@@ -135,7 +135,8 @@ static int spawn_begin_with_options(const struct spawn_options *options,
 
 int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn)
 {
-	const struct spawn_options options = {.argv = argv, .stdin_fd = -1, .stdout_fd = -1};
+	const struct spawn_options options = {
+		.argv = argv, .stdin_fd = -1, .stdout_fd = -1, .die_with_parent = true};
 
 	return spawn_begin_with_options(&options, ret_spawn);
 }

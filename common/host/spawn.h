@@ -67,7 +67,10 @@ struct spawned_process {
 	int pipe_drainer_start_fd; /* closing it starts the drainer; or -1 */
 };
 
-/* Starts the program. Returns 0, after which spawn_finish() must be called, or -errno. */
+/*
+ * Starts the program, which dies with the caller, so that it has no late effect. Returns 0, after which
+ * spawn_finish() must be called, or -errno.
+ */
 int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn);
 
 /* Waits like spawn_run(), and closes the descriptors that spawn_begin() opened. */

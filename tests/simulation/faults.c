@@ -200,11 +200,16 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 {
 	static void (*const absent_replica[])(struct node *) = {isolate, restart_instance,
 								end_isolation_and_delay_others};
+	static void (*const rival_takeovers[2][3])(
+		struct node *) = {{block_port, cut_all_power, restart_instance},
+				  {server_crash, hang_server, kill_watcher}};
 	unsigned total = 0, lot;
 	size_t i = 0;
 
 	if (faults->series == SERIES_ABSENT_REPLICA)
 		return find_kind(absent_replica[faults->count]);
+	if (faults->series == SERIES_RIVAL_TAKEOVERS)
+		return find_kind(rival_takeovers[faults->count > 0][random_below(3)]);
 	if (faults->series == SERIES_SWITCH_RESTART)
 		return find_kind(faults->count ? node_power_off : restart_switch_evenly);
 	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
@@ -246,6 +251,8 @@ static struct node *await_moment(const struct faults *faults)
 		await_end_of_common_outage();
 	else if (faults->count && faults->series == SERIES_ABSENT_REPLICA)
 		sim_sleep(random_below(8000));
+	else if (faults->count && faults->series == SERIES_RIVAL_TAKEOVERS)
+		node = sim_await_milestone(MILESTONE_STATE_DECIDED, 1, 4 * MILESTONE_TIMEOUT_MS);
 	else if (faults->count && faults->series == SERIES_FAILOVERS)
 		node = sim_await_milestone(random_percent(70) ? MILESTONE_STATE_ANNOUNCED :
 								MILESTONE_SERVER_STARTED,
@@ -302,6 +309,9 @@ struct faults faults_plan(void)
 	} else if (world.setup.node_count == 3 && random_percent(25)) {
 		faults.series = SERIES_FAILOVERS;
 		faults.planned_count = random_percent(35) ? 2 : 3;
+	} else if (world.setup.primary_count == 2 && random_percent(20)) {
+		faults.series = SERIES_RIVAL_TAKEOVERS;
+		faults.planned_count = 2 + (int)random_below(2);
 	} else if (random_percent(10)) {
 		faults.series = SERIES_SHORT_SPLIT;
 		faults.planned_count = 1;
@@ -337,6 +347,8 @@ void faults_inject_next(struct faults *faults)
 		put_commits_at_risk();
 	if (faults->series == SERIES_ABSENT_REPLICA && !faults->count)
 		node = random_node();
+	else if (faults->series == SERIES_RIVAL_TAKEOVERS)
+		node = node ? node : random_node();
 	else if ((faults->series != SERIES_ANY && faults->series != SERIES_WRONG_CONFIRMATION) ||
 		 random_percent(50))
 		node = node_named(world.latest_state.primary);

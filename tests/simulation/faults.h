@@ -12,6 +12,7 @@ enum fault_series {
 	SERIES_SWITCH_RESTART, /* all ports return together, so nothing may change; the primary may be lost afterwards */
 	SERIES_WRONG_CONFIRMATION, /* a node is cut off and declared fenced; other faults follow */
 	SERIES_ABSENT_REPLICA, /* it is not fenced, misses the primary's restart, and returns while the other lags */
+	SERIES_RIVAL_TAKEOVERS, /* one of two primaries seems to fail while it announces that it continues alone */
 };
 
 struct faults {

@@ -116,6 +116,7 @@ static void choose_pace(void)
 	world.pace.failure_detection = choose(6600, 2200, 9000);
 	world.pace.fencing = choose(3000, 15000, 60000);
 	world.pace.crash_recovery = choose(1000, 6000, 45000);
+	world.pace.announcement = choose(0, 1500, 8000);
 	/* Without fencing, only the notification keeps a voter from reconnecting to the old primary. */
 	if (world.setup.fencing == FENCING_WORKS)
 		world.pace.lost_notification_percent = (unsigned)choose(0, 0, 30);

@@ -79,6 +79,7 @@ static void boot(struct node *node)
 	node->membership = (struct membership){.members = 1U << node->index};
 	node->attributes.announced.epoch = node->attributes.stored.epoch = 0;
 	node->attributes.impairment = IMPAIRMENT_NONE;
+	node->attributes.has_claim = false;
 	world.version++;
 }
 

@@ -68,6 +68,8 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 	size_t delivered = 0;
 
 	repl->freshness = FRESHNESS_CURRENT;
+	sim_milestone(MILESTONE_STATE_DECIDED);
+	(void)sim_call((unsigned)world.pace.announcement);
 	if (fail_without_power(store) || !membership_await_stable(store->deadline))
 		return fault_set(store->fault, FAULT_TIMEOUT, -ETIMEDOUT, "no confirmation");
 	trace_state(repl);
@@ -84,6 +86,29 @@ int repl_store_write_attrd(const struct repl_store *store, const struct node_nam
 		return fault_set(store->fault, FAULT_GENERIC, -EAGAIN,
 				 "the membership is changing");
 	return fail_without_power(store);
+}
+
+int repl_store_claim(const struct repl_store *store)
+{
+	if (fail_without_power(store) || !membership_await_stable(store->deadline))
+		return fault_set(store->fault, FAULT_TIMEOUT, -ETIMEDOUT, "no confirmation");
+	this_node()->attributes.has_claim = true;
+	if (fail_without_power(store))
+		return -EIO;
+	FOR_EACH_NODE(node)
+		if (node != this_node() && node_is_member(this_node(), node) &&
+		    node->attributes.has_claim)
+			return fault_set(store->fault, FAULT_GENERIC, -EBUSY, "%s has a claim",
+					 node->name);
+	return 0;
+}
+
+int repl_store_withdraw_claim(const struct repl_store *store)
+{
+	const int r = fail_without_power(store);
+
+	this_node()->attributes.has_claim = false;
+	return r;
 }
 
 int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl)

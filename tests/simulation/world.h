@@ -148,6 +148,7 @@ struct private_attributes {
 	struct repl_state announced, stored;
 	long long impaired_epoch, impaired_revision;
 	enum impairment impairment;
+	bool has_claim;
 };
 
 struct node {
@@ -190,7 +191,7 @@ struct setup {
 
 /* How slow this history's machines are, in milliseconds, and how reliable. */
 struct pace {
-	int replication, watcher_tick, failure_detection, fencing, crash_recovery;
+	int replication, watcher_tick, failure_detection, fencing, crash_recovery, announcement;
 	unsigned lost_notification_percent;
 	bool crashes_leave_doubt;
 };
@@ -203,6 +204,7 @@ enum milestone {
 	MILESTONE_RECEIVER_STOPPED,
 	MILESTONE_RECEIVER_STARTED,
 	MILESTONE_VOTES_COLLECTED,
+	MILESTONE_STATE_DECIDED,
 	MILESTONE_STATE_ANNOUNCED,
 	MILESTONE_WRITES_ENABLED,
 	MILESTONE_WRITES_DISABLED,

@@ -61,6 +61,7 @@ static void test_flags_and_enums_round_trip_in_released_format(void **state)
 	CHECK_FLAG(first_primary_needs_restart, "first_needs_restart");
 	CHECK_FLAG(primary_crashed, "crashed");
 	CHECK_FLAG(writes_blocked, "closed");
+	CHECK_FLAG(state_claimed, "state_claimed");
 	CHECK_FLAG(in_crash_recovery, "starting");
 	CHECK_FLAG(reinit_requested, "reinit");
 	CHECK_FLAG(copy_confirmed, "copy_confirmed");

@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -17,6 +18,9 @@
 
 static const char *quorate;	    /* the output of crm_node -q */
 static struct repl_state delivered; /* the state in the node attributes of all members */
+static const char *claims;	    /* the output of a query of the claims, before a's own */
+static char own_claim[32];
+static bool own_claim_is_delivered;
 static const char *const *running[NODE_NAMES_MAX];
 static size_t started, finished;
 
@@ -24,6 +28,23 @@ int spawn_begin(const char *const argv[], struct spawned_process *ret_spawn)
 {
 	running[started++ % NODE_NAMES_MAX] = argv;
 	return 0;
+}
+
+/* Returns the argument that follows the option, or "". */
+static const char *option_value(const char *const argv[], const char *option)
+{
+	for (; *argv; argv++)
+		if (!strcmp(*argv, option))
+			return argv[1];
+	return "";
+}
+
+static void run_claim_tool(const char *const argv[], struct buf *output)
+{
+	if (*option_value(argv, "-U") && own_claim_is_delivered)
+		(void)snprintf(own_claim, sizeof(own_claim), "%s", option_value(argv, "-U"));
+	buf_addf(output, "%sname=\"db-quorate-claim\" host=\"a\" value=\"%s\"\n", claims,
+		 own_claim);
 }
 
 int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline, struct buf *output,
@@ -34,6 +55,10 @@ int spawn_finish(struct spawned_process *spawn, const struct deadline *deadline,
 	*ret_status = 0;
 	if (strstr(argv[0], "crm_node")) {
 		buf_addf(output, "%s\n", strcmp(argv[1], "-q") ? "a b" : quorate);
+		return 0;
+	}
+	if (!strcmp(option_value(argv, "-n"), "db-quorate-claim")) {
+		run_claim_tool(argv, output);
 		return 0;
 	}
 	for (const char *node = "ab"; *node; node++) {
@@ -97,6 +122,33 @@ static void test_replication_state_update_fails_after_concurrent_update(void **s
 	assert_int_equal(update("1", "epoch=9 writer=b sync=a,b acks=a,b"), -ESTALE);
 }
 
+static int claim(const char *others, bool is_delivered)
+{
+	const struct deadline deadline = deadline_in(0);
+	const struct repl_store store = {"db", "a", &deadline, &FAULT_INIT};
+
+	claims = others;
+	own_claim_is_delivered = is_delivered;
+	return repl_store_claim(&store);
+}
+
+#define CLAIM_OF_B(value) "name=\"db-quorate-claim\" host=\"b\" value=\"" value "\"\n"
+
+static void test_claim_fails_while_another_node_has_one(void **state)
+{
+	assert_int_equal(claim("", true), 0);
+	assert_int_equal(claim(CLAIM_OF_B(""), true), 0);
+	assert_int_equal(claim(CLAIM_OF_B("(null)"), true), 0);
+	assert_int_equal(claim(CLAIM_OF_B("1:5"), true), -EBUSY);
+	assert_int_equal(claim(CLAIM_OF_B("2:later format"), true), -EBUSY);
+}
+
+static void test_earlier_claim_does_not_confirm_a_new_one(void **state)
+{
+	assert_int_equal(claim("", true), 0);
+	assert_int_equal(claim("", false), -ETIMEDOUT);
+}
+
 #define TEST(test) cmocka_unit_test(test)
 
 int main(void)
@@ -105,6 +157,8 @@ int main(void)
 		TEST(test_replication_state_update_needs_quorum),
 		TEST(test_unconfirmed_replication_state_update_times_out),
 		TEST(test_replication_state_update_fails_after_concurrent_update),
+		TEST(test_claim_fails_while_another_node_has_one),
+		TEST(test_earlier_claim_does_not_confirm_a_new_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

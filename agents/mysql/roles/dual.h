@@ -36,9 +36,8 @@ void dual_authority_step_down(struct context *ctx, const char *reason);
 int dual_authority_yield(struct context *ctx, bool takeover_is_slow);
 
 /*
- * Call it just before this node stores that it continues alone. After a stall, the other primary may have decided
- * the same while this one applied its backlog or waited for the network. Pacemaker may also promote both
- * nodes together. Fails if this node must give way.
+ * Call it just before this node stores that it continues alone. The authority may have recovered while this
+ * node applied its backlog or waited for the network. Fails if this node must give way.
  */
 int dual_authority_confirm_takeover(struct context *ctx);
 
@@ -98,12 +97,6 @@ int dual_election_check_candidacy(struct context *ctx, struct election_vote *vot
  * votes, which can then be compared.
  */
 int dual_election_fetch_from_peer(struct context *ctx, struct election_vote *votes, size_t count);
-
-/*
- * Returns -ESTALE if the other node has announced an epoch over this node's. Pacemaker promotes both at once, and a
- * node whose server crashes after its election still announces the result.
- */
-int dual_election_confirm_epoch(struct context *ctx);
 
 /*
  * Replaces the comparison of positions before the first promotion. The node that is listed first is

@@ -212,24 +212,12 @@ int dual_authority_yield(struct context *ctx, bool takeover_is_slow)
 int dual_authority_confirm_takeover(struct context *ctx)
 {
 	AUTO_PEER_REPORT struct peer_report report = {.lag_s = PEER_REPORT_LAG_UNKNOWN};
-	const struct repl_state before = ctx->repl;
-	const bool writable = !ctx->status.read_only;
-	int r = 0;
 
-	if (!context_is_dual_primary(ctx) ||
+	if (!context_is_dual_primary(ctx) || ctx->status.read_only ||
 	    !node_names_has(&ctx->partition_members, dual_primary_peer(ctx)->name))
 		return 0;
-	if (writable && query_peer_report(ctx, &report) && report.state != STATE_PRIMARY)
+	if (query_peer_report(ctx, &report) && report.state != STATE_PRIMARY)
 		return 0;
-	if (writable)
-		pacemaker_await_stable_membership(&ctx->deadline);
-	if (writable && ctx->dual.authority == AUTHORITY_PEER)
-		r = dual_authority_yield(ctx, false);
-	if (!r)
-		r = context_read_repl_state(ctx);
-	if (r || !repl_state_is_newer(&ctx->repl, &before))
-		return r;
-	return context_fail(ctx, -ESTALE,
-			    "cannot continue alone: %s has changed the replication state meanwhile",
-			    dual_primary_peer(ctx)->name);
+	pacemaker_await_stable_membership(&ctx->deadline);
+	return ctx->dual.authority == AUTHORITY_PEER ? dual_authority_yield(ctx, false) : 0;
 }

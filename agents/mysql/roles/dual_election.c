@@ -11,7 +11,6 @@
 #include "mysql/roles/dual.h"
 
 #include <errno.h>
-#include <string.h>
 
 /* promoted-max may have been lowered, but only this mode can recover the logs of one of two primaries. */
 static void keep_mode_after_crash(struct context *ctx, bool crashed)
@@ -134,17 +133,6 @@ int dual_election_fetch_from_peer(struct context *ctx, struct election_vote *vot
 		return r;
 	return context_fail(ctx, r, "the histories of this node and %s have diverged",
 			    dual_primary_peer(ctx)->name);
-}
-
-int dual_election_confirm_epoch(struct context *ctx)
-{
-	const char *peer = dual_primary_peer(ctx)->name;
-	const int r = context_read_repl_state(ctx);
-
-	if (r || strcmp(ctx->repl.primary, peer))
-		return r;
-	return context_fail(ctx, -ESTALE, "cannot promote %s: %s was elected at the same time",
-			    ctx->local_node, peer);
 }
 
 enum bootstrap_comparison dual_election_compare_initial_data(struct context *ctx,

@@ -754,8 +754,6 @@ static int promote_by_election(struct context *ctx, struct promotion_timing *tim
 	promotion_timing_end_phase(timing, "epoch");
 	if (!r && context_is_dual_primary(ctx))
 		r = dual_primary_set_variables(ctx);
-	if (!r && context_is_dual_primary(ctx))
-		r = dual_election_confirm_epoch(ctx);
 	events_set_pending(ctx);
 	if (!r)
 		r = server_enable_writes(ctx);

@@ -48,6 +48,7 @@ static const struct field fields[] = {
 	{AT(primary_crashed), "crashed", .type = FIELD_FLAG},
 	{AT(writes_blocked), "closed", .type = FIELD_FLAG},
 	{AT(steps_down), "steps_down", .type = FIELD_FLAG},
+	{AT(state_claimed), "state_claimed", .type = FIELD_FLAG},
 	{AT(addresses_queried), "addresses_since", .type = FIELD_TIMER},
 	{AT(rejoin_position), "rejoin_position", .type = FIELD_STRING},
 	{AT(rejoin_state_version), "rejoin_version", .type = FIELD_STRING},

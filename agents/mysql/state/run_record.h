@@ -66,6 +66,7 @@ struct run_record {
 	bool primary_crashed;		  /* the previous server did not stop cleanly */
 	bool writes_blocked; /* new sessions are read-only, or were about to become so */
 	bool steps_down;     /* in favour of the other primary, because of a conflict */
+	bool state_claimed;  /* a claim on the replication state must be withdrawn */
 	struct run_timer addresses_queried; /* since the shared addresses were last looked up */
 	const char *rejoin_position; /* the other node must apply it to return to the in-sync set */
 	const char *rejoin_state_version; /* "EPOCH:REVISION" for which that position is valid */

@@ -16,6 +16,7 @@
 
 #define REPL_ATTRIBUTE_NAME_MAX 300
 #define IMPAIRED_VALUE_MAX 64
+#define CLAIM_VALUE_MAX 32
 #define ATTRD_POLL_INTERVAL_MS 5
 #define ATTRD_POLL_MAX_INTERVAL_MS 320
 
@@ -171,6 +172,22 @@ int repl_store_read_latest(const struct repl_store *store, struct repl_state *re
 	return r;
 }
 
+static int next_attrd_pause(int pause_ms)
+{
+	return pause_ms < ATTRD_POLL_MAX_INTERVAL_MS ? 2 * pause_ms : pause_ms;
+}
+
+/* Returns -ETIMEDOUT, with the fault set, if the deadline has passed. */
+static int pause_for_attrd(const struct repl_store *store, int pause_ms)
+{
+	if (deadline_passed(store->deadline))
+		return fault_set(
+			store->fault, FAULT_TIMEOUT, -ETIMEDOUT,
+			"cannot update the replication state: pacemaker-attrd did not confirm the update in time");
+	(void)poll(NULL, 0, pause_ms);
+	return 0;
+}
+
 /*
  * Polls until the node attributes of all members show the new state. attrd_updater returns before
  * its update is delivered to the cluster, and pacemaker-attrd applies it only on delivery.
@@ -178,11 +195,10 @@ int repl_store_read_latest(const struct repl_store *store, struct repl_state *re
 static int repl_store_await_attrd(const struct repl_store *store, const struct node_names *members,
 				  const struct repl_state *repl)
 {
-	for (int pause = ATTRD_POLL_INTERVAL_MS;;
-	     pause *= pause < ATTRD_POLL_MAX_INTERVAL_MS ? 2 : 1) {
+	for (int pause = ATTRD_POLL_INTERVAL_MS;; pause = next_attrd_pause(pause)) {
 		struct repl_state_copies seen = {.known_writable_node = NULL};
-		const int r = repl_store_read_attribute(store, "current", &seen,
-							repl_state_copies_add_attrd);
+		int r = repl_store_read_attribute(store, "current", &seen,
+						  repl_state_copies_add_attrd);
 
 		if (r)
 			return r;
@@ -198,11 +214,9 @@ static int repl_store_await_attrd(const struct repl_store *store, const struct n
 					store->fault, FAULT_GENERIC, -EAGAIN,
 					"cannot update the replication state: the cluster membership is changing");
 		}
-		if (deadline_passed(store->deadline))
-			return fault_set(
-				store->fault, FAULT_TIMEOUT, -ETIMEDOUT,
-				"cannot update the replication state: pacemaker-attrd did not confirm the update in time");
-		(void)poll(NULL, 0, pause);
+		r = pause_for_attrd(store, pause);
+		if (r)
+			return r;
 	}
 }
 
@@ -326,6 +340,49 @@ int repl_store_read_impaired(const struct repl_store *store, const struct repl_s
 			(void)node_names_add(&ret_nodes->unfit, node);
 	}
 	return r;
+}
+
+/* Claims --------------------------------------------------------------------------------------- */
+
+/* A claim is "VERSION:TEXT". pacemaker-attrd also lists withdrawn ones, without a value. */
+static int require_no_other_claim(const struct repl_store *store, const struct record *claims)
+{
+	for (size_t i = 0; i < claims->count; i++) {
+		const char *node = claims->entries[i].key;
+
+		if (strcmp(node, store->local_node) != 0 && strchr(claims->entries[i].value, ':'))
+			return fault_set(store->fault, FAULT_GENERIC, -EBUSY,
+					 "cannot update the replication state: %s is updating it",
+					 node);
+	}
+	return 0;
+}
+
+int repl_store_claim(const struct repl_store *store)
+{
+	char claim[CLAIM_VALUE_MAX];
+	int r;
+
+	/* The time distinguishes it from an earlier claim, whose withdrawal may not have been applied yet. */
+	(void)snprintf(claim, sizeof(claim), "1:%lld", clock_ns(CLOCK_MONOTONIC));
+	r = repl_store_set_node_value(store, "claim", store->local_node, claim);
+	for (int pause = ATTRD_POLL_INTERVAL_MS; !r; pause = next_attrd_pause(pause)) {
+		AUTO_RECORD struct record claims = RECORD_INIT;
+		const char *applied;
+
+		r = repl_store_read_node_values(store, "claim", &claims);
+		applied = record_get(&claims, store->local_node);
+		if (!r && applied && !strcmp(applied, claim))
+			return require_no_other_claim(store, &claims);
+		if (!r)
+			r = pause_for_attrd(store, pause);
+	}
+	return r;
+}
+
+int repl_store_withdraw_claim(const struct repl_store *store)
+{
+	return repl_store_set_node_value(store, "claim", store->local_node, NULL);
 }
 
 /* The members ---------------------------------------------------------------------------------- */

@@ -41,6 +41,14 @@ int repl_store_read_latest(const struct repl_store *store, struct repl_state *re
 int repl_store_write_attrd(const struct repl_store *store, const struct node_names *members,
 			   struct repl_state *repl);
 
+/*
+ * Sets this node's private attribute RESOURCE-quorate-claim, and returns when pacemaker-attrd has applied it.
+ * Returns -EBUSY if another node has a claim at that time. All nodes apply updates in the same order, so at most
+ * one of two concurrent claims succeeds. The caller must withdraw its claim whatever the result.
+ */
+int repl_store_claim(const struct repl_store *store);
+int repl_store_withdraw_claim(const struct repl_store *store);
+
 int repl_store_write_cib_option(const struct repl_store *store, const struct repl_state *repl);
 
 /*
