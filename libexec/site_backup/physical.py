@@ -55,15 +55,15 @@ def require_lockable_tables(server: Server) -> None:
 def unreliable_changes(datadir: Path) -> List[str]:
     """Returns the tables and databases whose files the last backup may lack, from the server's log of the schema changes during it.
 
-    mariadb-backup follows those of InnoDB. With other engines it can lose a table that is created or renamed, and miss a truncation.
-    With any engine, it loses the new tables of a database that is dropped and created again.
+    mariadb-backup follows those of InnoDB. With other engines it can lose a table that is created or renamed, and it does not copy
+    a rebuilt table again, unless that was a bulk insert. With any engine, it loses the new tables of a database that is dropped and created again.
     """
     names, dropped_databases = set(), set()
     with suppress(FileNotFoundError), \
             open(os.open(datadir / "ddl.log", os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), errors="replace") as log:
         for fields in (line.split("\t") for line in log if line.count("\t") >= 5):
             _, operation, engine, _, database, table, *target = fields
-            if FILE_ENGINES & {engine, *target}:
+            if FILE_ENGINES & {engine, *target} and operation != "BULK_INSERT":
                 names.add(f"{database}.{table}")
             elif (operation, engine) == ("DROP", "DATABASE"):
                 dropped_databases.add(database)
@@ -72,10 +72,35 @@ def unreliable_changes(datadir: Path) -> List[str]:
     return sorted(names)
 
 
-def refuse_unreliable_changes(datadir: Path) -> None:
-    changed = unreliable_changes(datadir)
-    if changed:
-        raise Redefinition("databases, or tables of other engines than InnoDB, were redefined during each physical backup", changed)
+def creation_time(index: Path) -> int:
+    """Returns when a MyISAM or Aria table was created or last truncated, from the header of its index file, or 0."""
+    with suppress(OSError, IndexError), open(os.open(index, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+        header = file.read(4096)
+        keys, block_sizes = header[18], header[21]
+        offset = 8 * keys + (183 if index.suffix == ".MAI" else 144 + 8 * block_sizes)
+        return int.from_bytes(header[offset:offset + 8], "big")
+    return 0
+
+
+def flush_stage_time(log: str, started: float) -> float:
+    found = re.search(r"(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d) Starting BACKUP STAGE FLUSH", log)
+    flushed = time.mktime(time.strptime(found.group(1), "%Y-%m-%d %H:%M:%S")) if found else started
+    return flushed if started <= flushed <= time.time() else started
+
+
+def truncated_tables(datadir: Path, log: str, started: float) -> List[str]:
+    """The server does not log a TRUNCATE of these engines, so mariadb-backup keeps the rows that it has copied.
+
+    It copies Aria tables from its start on, and MyISAM tables from the stage FLUSH on.
+    """
+    copied_since = {".MAI": started, ".MYI": flush_stage_time(log, started)}
+    return sorted(str(index.relative_to(datadir).with_suffix("")) for index in datadir.glob("[!.]*/[!#]*.M[AY]I")
+                  if copied_since[index.suffix] <= creation_time(index) <= time.time())
+
+
+def refuse_changes(names: List[str]) -> None:
+    if names:
+        raise Redefinition("databases, or tables of other engines than InnoDB, were redefined, rebuilt or truncated during each physical backup", names)
 
 
 def has_logged_changes(datadir: Path, since: float) -> bool:
@@ -194,10 +219,10 @@ def stream_files(backup: NewBackup, resource: str, server: Server) -> Dict[str, 
                 except Failure:
                     # mariadb-backup fails if a table has another engine than when it listed the files.
                     if tool.process.returncode == 1 and has_logged_changes(datadir, started):
-                        refuse_unreliable_changes(datadir)
+                        refuse_changes(unreliable_changes(datadir))
                     raise
             ended, position = time.time(), logged_position(server, tool.log())
-            refuse_unreliable_changes(datadir)
+            refuse_changes(unreliable_changes(datadir) or truncated_tables(datadir, tool.log(), started))
             require_all_tables(datadir, sizes, started)
             sender.finish()
             snapshot = saved_snapshot(restic.read(None))

@@ -14,6 +14,7 @@
 
 #include "base/buf.h"
 #include "base/fault.h"
+#include "mysql/copy/backup_changes.h"
 #include "mysql/copy/stream_filter.h"
 #include "mysql/copy/table_files.h"
 #include "scratch.h"
@@ -84,21 +85,44 @@ static void test_changes_that_the_backup_tool_misses_reject_a_copy(void **state)
 		{"T\tCREATE\tDATABASE\t0\tapp\t\t\nT\tDROP\tDATABASE\t0\tapp\t\t\n", NULL},
 		{"T\tDROP\tDATABASE\t0\tapp\t\t\nT\tCREATE\tDATABASE\t0\tapp\t\t\n",
 		 "database app "},
+		{"T\tBULK_INSERT\tAria\t0\tapp\tt\tid\t\t0\t\t\t\n", NULL},
+		{"T\toptimize\tMyISAM\t0\tapp\tt\tid\t\t0\t\t\t\n", "(optimize)"},
 		{"T\tCREATE\tAria\t0\tapp\tt\tid\t\t0\t\t\t\n", "table app.t "},
 		{"T\tALTER\tInnoDB\t0\tapp\tt\tid\tMyISAM\t0\tapp\tt\tid\n", "table app.t "},
 	};
 	struct scratch *scratch = *state;
 
-	assert_int_equal(table_files_check_changes_during_backup(scratch->directory, NULL), 0);
+	assert_int_equal(backup_changes_check(scratch->directory, &(struct backup_times){}, NULL),
+			 0);
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct fault fault = FAULT_INIT;
 
 		scratch_write(scratch, "ddl.log", cases[i].log);
-		assert_int_equal(table_files_check_changes_during_backup(scratch->directory,
-									 &fault),
+		assert_int_equal(backup_changes_check(scratch->directory, &(struct backup_times){},
+						      &fault),
 				 cases[i].named ? -EAGAIN : 0);
 		assert_non_null(strstr(fault.reason, cases[i].named ?: ""));
 	}
+}
+
+static void test_flush_stage_is_believed_only_within_the_backup(void **state)
+{
+	static const char log[] = "[00] 2026-01-02 03:04:05 Starting BACKUP STAGE FLUSH\n";
+	struct tm local = {.tm_year = 126,
+			   .tm_mday = 2,
+			   .tm_hour = 3,
+			   .tm_min = 4,
+			   .tm_sec = 5,
+			   .tm_isdst = -1};
+	const time_t flush = mktime(&local);
+
+	assert_int_equal(backup_changes_find_flush_stage(log, flush - 9), flush);
+	assert_int_equal(backup_changes_find_flush_stage(log, flush + 9), flush + 9);
+	assert_int_equal(backup_changes_find_flush_stage(log + strlen("[00] 2026"), 7), 7);
+	assert_int_equal(backup_changes_find_flush_stage("", 7), 7);
+	assert_int_equal(backup_changes_find_flush_stage(
+				 "2999-01-02 03:04:05 Starting BACKUP STAGE FLUSH", 7),
+			 7);
 }
 
 #define DATA_CHUNK(path)                                                                           \
@@ -134,6 +158,7 @@ int main(void)
 		TEST(test_stable_tables_are_listed_with_their_data_files),
 		TEST(test_clone_refuses_other_engines_in_a_linked_database),
 		TEST(test_changes_that_the_backup_tool_misses_reject_a_copy),
+		TEST(test_flush_stage_is_believed_only_within_the_backup),
 		TEST(test_hidden_directories_are_removed_from_a_stream),
 	};
 

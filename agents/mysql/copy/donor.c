@@ -12,6 +12,7 @@
 #include "base/file.h"
 #include "base/line.h"
 #include "base/num.h"
+#include "mysql/copy/backup_changes.h"
 #include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/rebuild.h"
@@ -19,6 +20,7 @@
 #include "mysql/copy/tls.h"
 
 #define BACKUP_OPTION_LENGTH_MAX (PATH_MAX + 40)
+#define BACKUP_LOG_BYTES_MAX (256 << 20)
 #define READ_OPTIONS_TIMEOUT_MS 10000
 
 int donor_estimate_size(const struct mysql_config *config, struct fault *fault, long long *ret_size)
@@ -104,6 +106,18 @@ static int write_option_file(struct copy_process *p, const struct passwd *user, 
 	return fault_set_errno(p->ctx.fault, r, "%s", path);
 }
 
+static int check_changes_during_backup(struct copy_process *p, const struct subprocess *backup,
+				       time_t start)
+{
+	AUTO_BUF struct buf log = BUF_INIT;
+	struct backup_times times = {start, start};
+
+	if (!lseek(backup->stderr_memfd, 0, SEEK_SET) &&
+	    !file_read_fd(backup->stderr_memfd, BACKUP_LOG_BYTES_MAX, &log))
+		times.flush_stage = backup_changes_find_flush_stage(log.data, start);
+	return backup_changes_check(p->ctx.config->datadir, &times, p->ctx.fault);
+}
+
 /*
  * Streams a backup, running mariadb-backup as `user` (NULL: root). The backup is consistent as of
  * the end of the stream.
@@ -126,6 +140,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 				    c->sql_option_file ? NULL : login,
 				    NULL};
 	AUTO_SUBPROCESS struct subprocess backup = SUBPROCESS_INIT;
+	const time_t start = time(NULL);
 	int r = make_target_dir(p, user, target);
 
 	STR_CONCAT(option_file, target, ".cnf");
@@ -143,7 +158,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 	if (!r)
 		r = subprocess_finish(&backup, p->ctx.fault);
 	file_remove(option_file);
-	return r;
+	return r ? r : check_changes_during_backup(p, &backup, start);
 }
 
 struct table_list_sender {
@@ -201,8 +216,6 @@ static int donor_stream_backup(struct copy_process *p, struct tls_psk_conn *tls)
 		p->ocf_call.fault = FAULT_INIT;
 		r = donor_stream_backup_as_user(p, tls, NULL);
 	}
-	if (!r)
-		r = table_files_check_changes_during_backup(c->datadir, p->ctx.fault);
 	if (!r)
 		r = donor_send_table_list(p, tls, &start);
 	return r ? r : tls_psk_send(tls, COPY_MESSAGE_END, NULL, 0, p->ctx.fault);

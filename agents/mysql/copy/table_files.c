@@ -10,12 +10,9 @@
 #include <sys/stat.h>
 
 #include "base/attr.h"
-#include "base/buf.h"
 #include "base/fault.h"
 #include "base/untrusted_dir.h"
 #include "mysql/server/database_files.h"
-
-#define DDL_LOG_BYTES_MAX (256 << 20)
 
 struct table_file_search {
 	const char *pattern; /* an extended pattern of fnmatch(3) for "DATABASE/FILE" */
@@ -24,7 +21,7 @@ struct table_file_search {
 };
 
 /* The server encodes "." and "#" in names, so those belong to its temporary files or to someone else. */
-static bool is_database_directory(const char *name)
+bool table_files_is_database_directory(const char *name)
 {
 	return !strpbrk(name, ".#") && strcmp(name, "lost+found") != 0;
 }
@@ -50,7 +47,8 @@ static int for_each_table_file(const char *datadir, struct table_file_search sea
 
 	if (r)
 		return r == -ENOENT ? 0 : r;
-	return database_files_for_each(dir, is_database_directory, visit_if_table_file, &search);
+	return database_files_for_each(dir, table_files_is_database_directory, visit_if_table_file,
+				       &search);
 }
 
 struct stable_table_search {
@@ -181,69 +179,4 @@ int table_files_check_copyable_from_replica(const char *datadir, struct fault *f
 		return fault_set_errno(fault, r, "cannot list the tables in %s", datadir);
 	return fault_set(fault, FAULT_ARGS, -EOPNOTSUPP,
 			 "only the primary can send a consistent copy of Aria table %.60s", table);
-}
-
-/* The tab-separated fields of a line in ddl.log. The target's fields follow only in a line of ALTER or RENAME. */
-enum ddl_field {
-	DDL_TIME,
-	DDL_OPERATION,
-	DDL_ENGINE,
-	DDL_PARTITIONED,
-	DDL_DATABASE,
-	DDL_TABLE,
-	DDL_TABLE_ID,
-	DDL_TARGET_ENGINE,
-	DDL_FIELD_COUNT,
-};
-
-static bool is_file_engine(const char *engine)
-{
-	return !fnmatch("@(Aria|MyISAM|MRG_MyISAM|ARCHIVE|CSV)", engine, FNM_EXTMATCH);
-}
-
-/*
- * mariadb-backup follows the schema changes of InnoDB. With other engines it can lose a table that is created or
- * renamed, and miss a truncation. With any engine, it loses the new tables of a database that is dropped and
- * created again. `dropped` collects the names of the dropped databases, each between two tabs.
- */
-static int check_schema_change(char *line, struct buf *dropped, struct fault *fault)
-{
-	const char *fields[DDL_FIELD_COUNT];
-	char database[NAME_MAX + 3];
-
-	for (size_t i = 0; i < DDL_FIELD_COUNT; i++)
-		fields[i] = line ? strsep(&line, "\t") : "";
-	if (is_file_engine(fields[DDL_ENGINE]) || is_file_engine(fields[DDL_TARGET_ENGINE]))
-		return fault_set(
-			fault, FAULT_GENERIC, -EAGAIN,
-			"the copy may be incomplete, because table %.40s.%.40s was redefined meanwhile and is not InnoDB",
-			fields[DDL_DATABASE], fields[DDL_TABLE]);
-	if (strcmp(fields[DDL_ENGINE], "DATABASE") != 0)
-		return 0;
-	(void)snprintf(database, sizeof(database), "\t%s\t", fields[DDL_DATABASE]);
-	if (!strcmp(fields[DDL_OPERATION], "DROP"))
-		buf_adds(dropped, database);
-	else if (!strcmp(fields[DDL_OPERATION], "CREATE") && strstr(dropped->data, database))
-		return fault_set(
-			fault, FAULT_GENERIC, -EAGAIN,
-			"the copy may be incomplete, because database %.64s was dropped and created meanwhile",
-			fields[DDL_DATABASE]);
-	return buf_error(dropped) ? fault_no_memory(fault) : 0;
-}
-
-int table_files_check_changes_during_backup(const char *datadir, struct fault *fault)
-{
-	AUTO_BUF struct buf log = BUF_INIT, dropped = BUF_INIT;
-	AUTO_CLOSE int dir = -1;
-	int r = untrusted_dir_open(datadir, &dir);
-
-	if (!r)
-		r = untrusted_dir_read_file(dir, "ddl.log", DDL_LOG_BYTES_MAX, &log);
-	if (r == -ENOENT) /* MariaDB 10.5 writes no such log */
-		return 0;
-	if (r)
-		return fault_set_errno(fault, r, "cannot read %s/ddl.log", datadir);
-	for (char *rest = log.length ? log.data : NULL; !r && rest;)
-		r = check_schema_change(strsep(&rest, "\n"), &dropped, fault);
-	return r;
 }

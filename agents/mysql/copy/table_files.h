@@ -13,6 +13,9 @@
 
 struct fault;
 
+/* Returns whether a subdirectory of the data directory with that name can be a database. */
+bool table_files_is_database_directory(const char *name);
+
 /*
  * Calls `visit` for the definition and the data file of each MariaDB table that has existed under its
  * name since before `since`, a time of CLOCK_REALTIME_COARSE. Any backup made since then must contain
@@ -39,9 +42,3 @@ int table_files_measure_nontransactional(const char *datadir, long long *bytes, 
  * table_files_check_copyable().
  */
 int table_files_check_copyable_from_replica(const char *datadir, struct fault *fault);
-
-/*
- * Checks the server's log of the schema changes during the last backup, for those after which that backup may
- * lack a table. Returns 0, -EAGAIN with a fault that names the table or database, or another -errno with the fault set.
- */
-int table_files_check_changes_during_backup(const char *datadir, struct fault *fault);

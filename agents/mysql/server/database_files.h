@@ -14,7 +14,7 @@ struct database_file {
 
 /*
  * Calls `visit` for each entry of the subdirectories of `datadir` that `is_database` accepts. Databases
- * may be symbolic links; following them is safe as long as `visit` opens no file. Returns the first
+ * may be symbolic links; following them is safe as long as `visit` passes on no contents. Returns the first
  * result of `visit` that is not 0, otherwise 0 or -errno.
  */
 int database_files_for_each(int datadir, bool (*is_database)(const char *name),

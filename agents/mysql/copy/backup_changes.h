@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Finds changes of tables during a run of mariadb-backup that its result may lack, although it has succeeded. */
+#pragma once
+
+#include <time.h>
+
+struct fault;
+
+struct backup_times {
+	time_t start;	    /* Aria tables are copied from then on */
+	time_t flush_stage; /* and MyISAM tables from then on */
+};
+
+/* Returns the time of that stage according to the tool's standard error, or else `start`. */
+time_t backup_changes_find_flush_stage(const char *log, time_t start);
+
+/*
+ * Call it right after the backup. Returns 0, -EAGAIN with a fault that names the table or database, or another
+ * -errno with the fault set.
+ */
+int backup_changes_check(const char *datadir, const struct backup_times *times,
+			 struct fault *fault);
