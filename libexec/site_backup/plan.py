@@ -7,7 +7,7 @@ import time
 from typing import Any, Dict, List, NamedTuple, Optional
 
 from .programs import Failure, format_time
-from .repository import MANIFEST_PART, Repository, Snapshot, lacks_part
+from .repository import MANIFEST_PART, Repository, Snapshot, lacks_part, with_current_ids
 from .schedule import is_in_future
 from .server import DIALECTS
 
@@ -49,7 +49,7 @@ class Catalog:
 
     def manifest(self, backup: Snapshot) -> Json:
         if backup not in self.manifests:
-            self.manifests[backup] = self.repository.read_manifest(backup)
+            self.manifests[backup] = with_current_ids(self.repository.read_manifest(backup), self.snapshots)
         return self.manifests[backup]
 
     def require_stored(self, backup: str, name: str, part: Json) -> None:

@@ -43,6 +43,7 @@ class Snapshot(NamedTuple):
     id: str
     backup: str
     part: str
+    original_id: str  # `restic copy` and `restic tag` change the ID
 
     @property
     def started(self) -> int:
@@ -71,6 +72,15 @@ def named_snapshots(entry: Json) -> Iterator[str]:
             yield from named_snapshots(value)
         elif name == "snapshot":
             yield value
+
+
+def with_current_ids(entry: Json, stored: Sequence[Snapshot]) -> Json:
+    """Returns a manifest, or an entry in it, that names its parts by the IDs that they have now."""
+    current = {name: with_current_ids(value, stored) if isinstance(value, dict) else value for name, value in entry.items()}
+    part = current.get("snapshot")
+    if part and lacks_part({"snapshot": part}, stored):
+        current["snapshot"] = next((found.id for found in stored if found.original_id.startswith(part)), part)
+    return current
 
 
 def lacks_part(entry: Json, stored: Sequence[Snapshot]) -> bool:
@@ -161,7 +171,7 @@ class Repository:
             values = [tag[len(prefix):] for prefix in (BACKUP_TAG, PART_TAG) for tag in snapshot.get("tags") or []
                       if tag.startswith(prefix)]
             if len(values) == 2:
-                found.append(Snapshot(snapshot["id"], *values))
+                found.append(Snapshot(snapshot["id"], values[0], values[1], snapshot.get("original") or snapshot["id"]))
         return sorted(found, key=lambda snapshot: snapshot.backup)
 
     def backups(self) -> List[Snapshot]:
