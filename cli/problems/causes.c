@@ -289,8 +289,7 @@ static struct problem *find_missing_peer(const struct linker *linker, const stru
 static struct problem *find_missing_primary(const struct linker *linker,
 					    const struct problem *report)
 {
-	struct problem *down = problem_find_in_range(linker->list, PROBLEM_DOWN,
-						     PROBLEM_ROLE_UNKNOWN, report->resource, NULL);
+	struct problem *down = problem_find(linker->list, PROBLEM_DOWN, report->resource, NULL);
 
 	/* That finding quotes the reports of all nodes. */
 	if (down && !strcmp(down->code, "no-promotion-score"))
@@ -445,7 +444,6 @@ static struct problem *find_cause(const struct linker *linker, const struct prob
 		return primitive ? find_real_server_obstacle(linker, primitive, problem->part) :
 				   NULL;
 	case PROBLEM_DOWN:
-	case PROBLEM_ROLE_UNKNOWN:
 	case PROBLEM_DEVICE_STOPPED:
 		return find_cause_of_inactivity(linker, problem);
 	case PROBLEM_FAILED:

@@ -12,10 +12,13 @@
 #include "cli/cluster/saved.h"
 #include "cli/fencing/fencing.h"
 #include "cli/takeover/failover.h"
+#include "command/json_members.h"
 #include "command/memory.h"
 
 /* Monitoring polls the inspection, so it settles for less than `quorate why` in a difficult case. */
 #define POLLED_EXPLANATION_TIMEOUT_MS 8000
+
+#define MYSQL_PRIMARY_SCORE "100" /* see mysql/decide.h */
 
 /* The fencing history is not part of the CIB. */
 static void add_fencing_history(struct cluster_state *state, const struct deadline *deadline)
@@ -96,6 +99,50 @@ static void query_daemon(struct inspection *inspection, const struct resource_st
 			 resource->id, node);
 }
 
+/*
+ * Returns whether the local daemon has a current report that the instance is the primary or source. A replica that was
+ * made writable by hand sends such a report too, but lacks the score. The score alone outlasts a dead primary.
+ */
+static bool is_observed_as_primary(const struct evidence *evidence,
+				   const struct instance_state *instance)
+{
+	const json_t *report =
+		node_status_by_id_or_name(json_object_get(evidence->daemon_statuses, instance->id),
+					  xml_child(instance->element, "node"));
+	AUTO_BUF struct buf score = BUF_INIT;
+
+	if (json_get_bool(report, "stale"))
+		return false;
+	if (daemon_of_instance(instance) == DAEMON_RSYNC)
+		return json_member_equals(report, "role", "source") &&
+		       !json_get_bool(report, "sick");
+	buf_addf(&score, "master-%s", instance->id);
+	return json_member_equals(report, "role", "writer") &&
+	       !strcmp(state_node_attr(evidence->state, instance->node, buf_text_or_exit(&score)) ?:
+			       "",
+		       MYSQL_PRIMARY_SCORE);
+}
+
+/*
+ * Pacemaker records a reload as a start, and maintenance mode cancels the monitor that would report the promoted role
+ * again. Restores that role in the state. A resource without such evidence remains unpromoted, and therefore down.
+ */
+static void restore_promoted_role(const struct evidence *evidence, struct cluster_state *state,
+				  struct resource_state *resource)
+{
+	if (!resource->promotable || resource->promoted)
+		return;
+	STATE_EACH_INSTANCE(instance, resource) {
+		struct instance_state *restored = &state->instances[instance - state->instances];
+
+		if (!instance->running || instance->managed ||
+		    !is_observed_as_primary(evidence, instance))
+			continue;
+		restored->role = strcmp(instance->role, "Slave") ? "Promoted" : "Master";
+		restored->promoted = resource->promoted = true;
+	}
+}
+
 static void collect_live_evidence(struct inspection *inspection, const struct deadline *deadline)
 {
 	struct cluster_state *state = &inspection->snapshot.state;
@@ -112,6 +159,8 @@ static void collect_live_evidence(struct inspection *inspection, const struct de
 					  state->resources[i].id))
 			query_daemon(inspection, &state->resources[i], deadline);
 	evidence->daemon_statuses = inspection->daemons.by_instance_id;
+	for (size_t i = 0; i < state->resource_count; i++)
+		restore_promoted_role(evidence, state, &state->resources[i]);
 	evidence->certificate = certificate_read_validity(SITE_CERTIFICATE_PATH);
 	evidence->uses_acme = !access(ACME_SETTINGS_PATH, F_OK);
 	evidence->sql_client = program_is_installed("mariadb") ? "mariadb" : "mysql";

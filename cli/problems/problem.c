@@ -50,7 +50,6 @@ static const struct problem_traits {
 	[PROBLEM_START_PENDING] =	 {"starting",		  SEVERITY_ERROR,    PLACE_RESOURCE, WHY_NONE,	    "not started yet"},
 	[PROBLEM_INACTIVE] =		 {"disabled",		  SEVERITY_NOTE,     PLACE_NONE,     WHY_FINDINGS,  "disabled"},
 	[PROBLEM_DOWN] =		 {"inactive",	  SEVERITY_CRITICAL, PLACE_RESOURCE, WHY_FINDINGS,  "down"},
-	[PROBLEM_ROLE_UNKNOWN] =	 {"inactive",	  SEVERITY_ERROR,    PLACE_RESOURCE, WHY_FINDINGS,  "role unknown"},
 	[PROBLEM_DEVICE_STOPPED] =	 {"inactive",	  SEVERITY_ERROR,    PLACE_RESOURCE, WHY_FINDINGS,  "stopped"},
 	[PROBLEM_WITHHELD] =		 {"address-withheld",	  SEVERITY_CRITICAL, PLACE_RESOURCE, WHY_FINDINGS,  "withheld"},
 	[PROBLEM_NO_WRITES] =		 {"no-writes",		  SEVERITY_CRITICAL, PLACE_RESOURCE, WHY_FINDINGS,  "no primary accepts writes"},

@@ -59,7 +59,6 @@ enum problem_kind {
 	/* A resource does not serve. */
 	PROBLEM_INACTIVE, /* by intention */
 	PROBLEM_DOWN,
-	PROBLEM_ROLE_UNKNOWN,
 	PROBLEM_DEVICE_STOPPED,
 	PROBLEM_WITHHELD,
 	PROBLEM_NO_WRITES,

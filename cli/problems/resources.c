@@ -111,34 +111,13 @@ static void find_instance_problems(const struct evidence *evidence,
 				    xml_get_attr(element, "locked_to"));
 }
 
-/*
- * An unmanaged instance can be promoted although Pacemaker shows it as unpromoted: a reload is recorded as a start, and
- * maintenance mode cancels the monitor that would report the role. A recorded demotion shows that no reload has followed.
- */
-static enum problem_kind kind_of_inactivity(const struct cib *cib,
-					    const struct resource_state *resource)
-{
-	bool is_unmanaged = false;
-
-	if (instance_is_fence_device(resource->first_instance))
-		return PROBLEM_DEVICE_STOPPED;
-	STATE_EACH_INSTANCE(instance, resource) {
-		if (!instance->running)
-			continue;
-		if (xml_find_child(cib_resource_history(cib, resource->id, instance->node),
-				   "lrm_rsc_op", "operation", "demote"))
-			return PROBLEM_DOWN;
-		is_unmanaged |= !instance->managed;
-	}
-	return is_unmanaged ? PROBLEM_ROLE_UNKNOWN : PROBLEM_DOWN;
-}
-
 /* The scheduler's explanation replaces the text and the remedy, if there is one. */
-static void add_inactive_resource(enum problem_kind kind, const struct instance_state *first,
-				  bool is_running, struct problem_list *list)
+static void add_inactive_resource(const struct instance_state *first, bool is_running,
+				  struct problem_list *list)
 {
-	struct problem *problem = problem_add(list, kind, first->id, "", "%s is not %s", first->id,
-					      is_running ? "promoted" : "running");
+	struct problem *problem = problem_add(
+		list, instance_is_fence_device(first) ? PROBLEM_DEVICE_STOPPED : PROBLEM_DOWN,
+		first->id, "", "%s is not %s", first->id, is_running ? "promoted" : "running");
 
 	if (is_running)
 		problem_set_detail(problem, "not promoted");
@@ -168,8 +147,7 @@ static void find_problems_of_instances(const struct evidence *evidence,
 		return;
 	if (!is_serving &&
 	    !problem_find_in_range(list, PROBLEM_DOWN, PROBLEM_DEVICE_STOPPED, first->id, NULL))
-		add_inactive_resource(kind_of_inactivity(evidence->cib, resource), first,
-				      is_running, list);
+		add_inactive_resource(first, is_running, list);
 	else
 		(void)add_condition(list, PROBLEM_INSTANCE, first,
 				    is_running ? "not promoted" : "not running", "");

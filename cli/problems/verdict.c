@@ -61,8 +61,7 @@ static struct service_counts count_services(const struct evidence *evidence,
 		tally_add(&counts.web_servers, agent_runs_web_server(agent), is_down);
 		counts.unmanaged += problem_find(list, PROBLEM_UNMANAGED, resource->id, NULL) !=
 				    NULL;
-		if (problem_find(list, PROBLEM_DAEMON_SILENT, resource->id, NULL) ||
-		    problem_find(list, PROBLEM_ROLE_UNKNOWN, resource->id, NULL))
+		if (problem_find(list, PROBLEM_DAEMON_SILENT, resource->id, NULL))
 			counts.doubtful = resource->id;
 		if (check_fails_everywhere(list, resource))
 			counts.failing_check = resource->id;
