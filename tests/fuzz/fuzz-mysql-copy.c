@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
  * Fuzzes the input from other nodes and from the processes that make full copies: message headers,
- * requests, progress lines, the options that a backup may inherit, and the backup's stream.
+ * requests, progress lines, the options that a backup may inherit, and the backup's stream and log.
  */
 
 #include <stdint.h>
@@ -10,6 +10,7 @@
 
 #include "base/attr.h"
 #include "base/deadline.h"
+#include "mysql/copy/backup_changes.h"
 #include "mysql/copy/backup_options.h"
 #include "mysql/copy/copy_process.h"
 #include "mysql/copy/stream_filter.h"
@@ -81,6 +82,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	try_stream((const char *)data, size);
 	try_line(text);
 	try_options(text);
+	demand(backup_changes_find_flush_stage(text, 1) >= 1);
 	if (!copy_parse_backup_request(text, &request))
 		demand(*request.resource && *request.joiner_node &&
 		       !strpbrk(request.joiner_node, " \n"));
