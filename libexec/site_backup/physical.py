@@ -202,6 +202,9 @@ def stream_files(backup: NewBackup, resource: str, server: Server) -> Dict[str, 
     account, login = choose_login(server)
     datadir = Path(server.value("SELECT @@datadir"))
     started = time.time() - 1  # a file's times are coarser
+    # A table that was created in the current second could not be told from a truncated one.
+    time.sleep(1 - time.time() % 1)
+    first_second = int(time.time())
     with tempfile.TemporaryDirectory(prefix="quorate-backup.", dir="/run") as unused_target:
         os.chown(unused_target, *(account or (0, 0)))
         command = ["mariadb-backup", *login, "--backup", "--stream=xbstream", "--databases-exclude=lost+found",
@@ -222,7 +225,7 @@ def stream_files(backup: NewBackup, resource: str, server: Server) -> Dict[str, 
                         refuse_changes(unreliable_changes(datadir))
                     raise
             ended, position = time.time(), logged_position(server, tool.log())
-            refuse_changes(unreliable_changes(datadir) or truncated_tables(datadir, tool.log(), started))
+            refuse_changes(unreliable_changes(datadir) or truncated_tables(datadir, tool.log(), first_second))
             require_all_tables(datadir, sizes, started)
             sender.finish()
             snapshot = saved_snapshot(restic.read(None))

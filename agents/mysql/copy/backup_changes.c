@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <poll.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -20,6 +21,7 @@
 #include "mysql/server/database_files.h"
 
 #define DDL_LOG_BYTES_MAX (256 << 20)
+#define CLOCK_POLL_INTERVAL_MS 20
 #define FLUSH_STAGE_MESSAGE " Starting BACKUP STAGE FLUSH"
 
 /* In the header of an index file, 8 bytes for each key, and with MyISAM for each block size, precede the time. */
@@ -128,6 +130,15 @@ static int check_truncation(const struct database_file *file, void *data)
 		search->fault, FAULT_GENERIC, -EAGAIN,
 		"the copy may be outdated, because the table of %.80s is not InnoDB and was truncated meanwhile",
 		file->path);
+}
+
+time_t backup_changes_await_start(void)
+{
+	const time_t called = time(NULL);
+
+	while (time(NULL) == called)
+		(void)poll(NULL, 0, CLOCK_POLL_INTERVAL_MS);
+	return time(NULL);
 }
 
 time_t backup_changes_find_flush_stage(const char *log, time_t start)

@@ -11,7 +11,13 @@ struct backup_times {
 	time_t flush_stage; /* and MyISAM tables from then on */
 };
 
-/* Returns the time of that stage according to the tool's standard error, or else `start`. */
+/*
+ * Call it before the backup. Waits for the next second and returns it, because a table that was created in the
+ * current one could not be told from a truncated table.
+ */
+time_t backup_changes_await_start(void);
+
+/* Returns the time of the stage FLUSH according to the tool's standard error, or else `start`. */
 time_t backup_changes_find_flush_stage(const char *log, time_t start);
 
 /*

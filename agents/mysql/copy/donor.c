@@ -140,7 +140,7 @@ static int donor_stream_backup_as_user(struct copy_process *p, struct tls_psk_co
 				    c->sql_option_file ? NULL : login,
 				    NULL};
 	AUTO_SUBPROCESS struct subprocess backup = SUBPROCESS_INIT;
-	const time_t start = time(NULL);
+	const time_t start = backup_changes_await_start();
 	int r = make_target_dir(p, user, target);
 
 	STR_CONCAT(option_file, target, ".cnf");
