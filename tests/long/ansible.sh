@@ -113,11 +113,11 @@ interrupted_at()
 	ANSIBLE_PLAYBOOK=$work/recorded playbook "${@:2}" &
 	job=$!
 	until grep -qF ": $1]" "$work/output"; do
-		kill -0 "$job" || return
+		kill -0 "$job" || ! echo "the playbook has ended before that task" || return
 		sleep 0.1
 	done
 	kill -INT -- "-$(<"$work/pid")"
-	! wait "$job"
+	! wait "$job" || ! grep -F -A 30 ": $1]" "$work/output"
 }
 
 changed_tasks()
