@@ -165,10 +165,12 @@ int demote_server(struct context *ctx)
 	const struct deadline action_deadline = ctx->deadline;
 	const pid_t server = process_find(ctx->config);
 	const bool unhealthy = watcher_client_query_bool(ctx->call, QUERY_PRIMARY_UNHEALTHY);
+	const bool was_replaced = context_uses_elections(ctx) && ctx->repl.epoch &&
+				  !context_is_in_sync_set(ctx);
 	int r;
 
 	ctx->deadline = deadline_capped(&action_deadline, ctx->config->retire_timeout);
-	if (unhealthy)
+	if (unhealthy || was_replaced)
 		run_record_update(ctx->call, unpromotable, true);
 	/* An unfinished takeover has no clients. Its applier blocks read_only, while the other node waits. */
 	if (unhealthy ||
