@@ -43,7 +43,7 @@ class Snapshot(NamedTuple):
     id: str
     backup: str
     part: str
-    original_id: str  # `restic copy` and `restic tag` change the ID
+    tree: str  # restic's hash of the content
 
     @property
     def started(self) -> int:
@@ -74,13 +74,24 @@ def named_snapshots(entry: Json) -> Iterator[str]:
             yield value
 
 
-def with_current_ids(entry: Json, stored: Sequence[Snapshot]) -> Json:
-    """Returns a manifest, or an entry in it, that names its parts by the IDs that they have now."""
-    current = {name: with_current_ids(value, stored) if isinstance(value, dict) else value for name, value in entry.items()}
-    part = current.get("snapshot")
-    if part and lacks_part({"snapshot": part}, stored):
-        current["snapshot"] = next((found.id for found in stored if found.original_id.startswith(part)), part)
-    return current
+def with_replaced_parts(entry: Json, replacements: Dict[str, str]) -> Json:
+    result = dict(entry)
+    for name, value in entry.items():
+        if isinstance(value, dict):
+            result[name] = with_replaced_parts(value, replacements)
+        elif name == "snapshot":
+            result[name] = replacements.get(value, value)
+    return result
+
+
+def with_current_ids(manifest: Json, stored: Sequence[Snapshot]) -> Json:
+    """Returns the manifest with the IDs that its parts have now. `restic copy` and `restic tag` change a snapshot's ID.
+
+    Only its content identifies a part: `restic repair` and `restic rewrite` also name the original snapshot, but remove data.
+    """
+    id_by_tree = {found.tree: found.id for found in stored if found.backup == manifest["id"]}
+    current = {part: id_by_tree[tree] for part, tree in manifest.get("trees", {}).items() if tree in id_by_tree}
+    return with_replaced_parts(manifest, current)
 
 
 def lacks_part(entry: Json, stored: Sequence[Snapshot]) -> bool:
@@ -171,7 +182,7 @@ class Repository:
             values = [tag[len(prefix):] for prefix in (BACKUP_TAG, PART_TAG) for tag in snapshot.get("tags") or []
                       if tag.startswith(prefix)]
             if len(values) == 2:
-                found.append(Snapshot(snapshot["id"], values[0], values[1], snapshot.get("original") or snapshot["id"]))
+                found.append(Snapshot(snapshot["id"], values[0], values[1], snapshot["tree"]))
         return sorted(found, key=lambda snapshot: snapshot.backup)
 
     def backups(self) -> List[Snapshot]:
@@ -223,8 +234,10 @@ class NewBackup:
         return saved_snapshot(output)
 
     def complete(self, manifest: Json) -> None:
-        if lacks_part(manifest, self.repository.snapshots()):
+        stored = self.repository.snapshots()
+        if lacks_part(manifest, stored):
             raise Failure("a part of this backup has disappeared from the repository")
+        trees = {part: found.tree for part in named_snapshots(manifest) for found in stored if found.id.startswith(part)}
         version = MANIFEST_VERSION if any("physical" in database for database in manifest["databases"].values()) else 1
         with self.start_stream(MANIFEST_PART, MANIFEST_FILE) as restic:
-            restic.read(CONNECT_SECONDS, json.dumps({"version": version, "id": self.id, **manifest}).encode())
+            restic.read(CONNECT_SECONDS, json.dumps({"version": version, "id": self.id, "trees": trees, **manifest}).encode())
