@@ -303,7 +303,7 @@ static void primary_read_watcher_reports(struct context *ctx, struct sync_set_fa
 		node_names_remove(&facts->stopped_nodes, reports[i].vote.node);
 		if (reports[i].state == STATE_DOWN)
 			(void)node_names_add(&facts->server_down_nodes, reports[i].vote.node);
-		if (reports[i].state == STATE_REPLICATING) /* whatever a notification has said */
+		else /* a notification of its stop is out of date */
 			node_names_remove(&facts->nodes_unable_to_ack, reports[i].vote.node);
 		if (reports[i].awaits_full_copy || (reports[i].state == STATE_DOWN &&
 						    reports[i].health.problem == PROBLEM_STORAGE))
