@@ -151,7 +151,8 @@ static bool states_differ(const struct repl_state *a, const struct repl_state *b
 	return !repl_state_same_topology(a, b) || a->revision != b->revision ||
 	       strcmp(a->promotion_min_position, b->promotion_min_position) ||
 	       a->promotion_min_transactions != b->promotion_min_transactions ||
-	       strcmp(a->disabled_events, b->disabled_events) || a->conflict != b->conflict;
+	       strcmp(a->disabled_events, b->disabled_events) || a->conflict != b->conflict ||
+	       !node_names_equal(&a->leaving_nodes, &b->leaving_nodes);
 }
 
 /* Returns whether the other node is entitled to replace the current state too. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #define MILESTONE_TIMEOUT_MS 25000
+#define LOST_TAKEOVER_RECOVERY_MS 40000 /* about the time until the fenced node has started again */
 #define FAULTS_MAX 4
 
 /* Many faults are about as long as one of the timeouts. */
@@ -203,6 +204,10 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 	static void (*const rival_takeovers[2][3])(
 		struct node *) = {{block_port, cut_all_power, restart_instance},
 				  {server_crash, hang_server, kill_watcher}};
+	static void (*const lost_takeover[3][3])(
+		struct node *) = {{switch_over, server_crash, block_port},
+				  {isolate, isolate, isolate_until_fencing},
+				  {node_power_off, node_power_off, cut_all_power}};
 	unsigned total = 0, lot;
 	size_t i = 0;
 
@@ -210,6 +215,8 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 		return find_kind(absent_replica[faults->count]);
 	if (faults->series == SERIES_RIVAL_TAKEOVERS)
 		return find_kind(rival_takeovers[faults->count > 0][random_below(3)]);
+	if (faults->series == SERIES_LOST_TAKEOVER)
+		return find_kind(lost_takeover[faults->count][random_below(3)]);
 	if (faults->series == SERIES_SWITCH_RESTART)
 		return find_kind(faults->count ? node_power_off : restart_switch_evenly);
 	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
@@ -251,7 +258,10 @@ static struct node *await_moment(const struct faults *faults)
 		await_end_of_common_outage();
 	else if (faults->count && faults->series == SERIES_ABSENT_REPLICA)
 		sim_sleep(random_below(8000));
-	else if (faults->count && faults->series == SERIES_RIVAL_TAKEOVERS)
+	else if (faults->count == 2 && faults->series == SERIES_LOST_TAKEOVER)
+		sim_sleep(random_below(LOST_TAKEOVER_RECOVERY_MS));
+	else if (faults->count && (faults->series == SERIES_RIVAL_TAKEOVERS ||
+				   faults->series == SERIES_LOST_TAKEOVER))
 		node = sim_await_milestone(MILESTONE_STATE_DECIDED, 1, 4 * MILESTONE_TIMEOUT_MS);
 	else if (faults->count && faults->series == SERIES_FAILOVERS)
 		node = sim_await_milestone(random_percent(70) ? MILESTONE_STATE_ANNOUNCED :
@@ -315,6 +325,10 @@ struct faults faults_plan(void)
 	} else if (random_percent(10)) {
 		faults.series = SERIES_SHORT_SPLIT;
 		faults.planned_count = 1;
+	} else if (world.setup.fencing == FENCING_WORKS &&
+		   random_percent(world.setup.has_quorum_device ? 40 : 5)) {
+		faults.series = SERIES_LOST_TAKEOVER;
+		faults.planned_count = 3;
 	}
 	return faults;
 }
@@ -347,7 +361,8 @@ void faults_inject_next(struct faults *faults)
 		put_commits_at_risk();
 	if (faults->series == SERIES_ABSENT_REPLICA && !faults->count)
 		node = random_node();
-	else if (faults->series == SERIES_RIVAL_TAKEOVERS)
+	else if (faults->series == SERIES_RIVAL_TAKEOVERS ||
+		 (faults->series == SERIES_LOST_TAKEOVER && faults->count < 2))
 		node = node ? node : random_node();
 	else if ((faults->series != SERIES_ANY && faults->series != SERIES_WRONG_CONFIRMATION) ||
 		 random_percent(50))

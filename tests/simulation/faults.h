@@ -13,6 +13,7 @@ enum fault_series {
 	SERIES_WRONG_CONFIRMATION, /* a node is cut off and declared fenced; other faults follow */
 	SERIES_ABSENT_REPLICA, /* it is not fenced, misses the primary's restart, and returns while the other lags */
 	SERIES_RIVAL_TAKEOVERS, /* one of two primaries seems to fail while it announces that it continues alone */
+	SERIES_LOST_TAKEOVER, /* a node is cut off while it announces a state; the other takes over and loses power */
 };
 
 struct faults {

@@ -300,6 +300,31 @@ static void test_election_enforces_minimum_position_with_long_gtid_set(void **st
 	}
 }
 
+static void test_stored_state_needs_the_nodes_that_were_leaving(void **state)
+{
+	static const char stored[] =
+		"epoch=5 writer=a sync=a acks=a revision=1 forced=0 floor= events=- unproven=3 leaving=b,c";
+	struct repl_state_copies copies = {.known_writable_node = NULL};
+	AUTO_BUF struct buf text = BUF_INIT;
+	struct node_names answered;
+	struct repl_state repl;
+
+	(void)state;
+	assert_int_equal(repl_state_parse_full(&copies.statedir_copy, stored), 0);
+	repl = repl_state_select_latest(&copies);
+	repl_state_print_full(&repl, &text);
+	assert_string_equal(text.data, stored);
+	assert_int_equal(node_names_parse(&answered, "a,b"), 0);
+	assert_string_equal(repl_state_possibly_newer_node(&repl, &answered), "c");
+	assert_int_equal(node_names_add(&answered, "c"), 0);
+	assert_null(repl_state_possibly_newer_node(&repl, &answered));
+
+	/* A node that has kept its announcement has not been fenced. */
+	copies.attrd_copy = repl;
+	repl = repl_state_select_latest(&copies);
+	assert_null(repl_state_possibly_newer_node(&repl, &repl.sync_set));
+}
+
 static void test_unproven_promotion_is_remembered_in_later_epochs(void **state)
 {
 	const struct node_names voters = {.count = 0};
@@ -338,6 +363,7 @@ int main(void)
 		cmocka_unit_test(test_validates_changes_to_in_sync_set),
 		cmocka_unit_test(test_parses_only_consistent_replication_state),
 		cmocka_unit_test(test_election_enforces_minimum_position_with_long_gtid_set),
+		cmocka_unit_test(test_stored_state_needs_the_nodes_that_were_leaving),
 		cmocka_unit_test(test_unproven_promotion_is_remembered_in_later_epochs),
 	};
 

@@ -528,7 +528,7 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 		r = update_sync_set_once(ctx, facts, timeout_ms);
 	if (r > 0)
 		r = update_sync_set_once(ctx, facts, timeout_ms);
-	return r < 0 ? r : 0;
+	return r < 0 ? r : sync_set_confirm_removals(ctx);
 }
 
 int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)

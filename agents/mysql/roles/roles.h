@@ -103,6 +103,12 @@ int primary_publish_disabled_events(struct context *ctx);
  */
 int sync_set_store(struct context *ctx, const struct repl_state *next);
 
+/*
+ * Clears ctx->repl.leaving_nodes if the announcement has reached another member, or those nodes are down. Until
+ * then, this node needs them after a restart of the cluster.
+ */
+int sync_set_confirm_removals(struct context *ctx);
+
 /* relay_log.c ---------------------------------------------------------------------------------- */
 
 /*

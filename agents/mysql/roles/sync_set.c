@@ -7,6 +7,8 @@
 
 #include "mysql/roles/dual.h"
 
+#include "cluster/pacemaker.h"
+
 #define ABSENT_NODE_REVISIONS_MAX 1000 /* far more than it can write without a majority */
 
 static int stop_receiver_and_sync_relay_log(struct context *ctx)
@@ -66,16 +68,11 @@ static int announce_next_revision(struct context *ctx)
 	return r ? r : context_write_repl_state(ctx, &next);
 }
 
-int sync_set_store(struct context *ctx, const struct repl_state *next)
+static int store_as_only_member(struct context *ctx, struct repl_state alone)
 {
-	struct repl_state alone = *next;
 	bool outranks;
-	int r;
+	int r = context_require_latest_repl_state(ctx);
 
-	if (next->sync_set.count > 1 || (node_names_equal(&next->sync_set, &ctx->repl.sync_set) &&
-					 !dual_conflict_backlog_is_set_aside(ctx)))
-		return context_write_repl_state(ctx, next);
-	r = context_require_latest_repl_state(ctx);
 	if (!r)
 		r = dual_primary_prepare_takeover(ctx);
 	if (!alone.conflict &&
@@ -93,4 +90,49 @@ int sync_set_store(struct context *ctx, const struct repl_state *next)
 	if (!r)
 		dual_authority_pass(ctx, AUTHORITY_LOCAL);
 	return r;
+}
+
+/*
+ * If the cluster splits during the announcement, only this node's disk gets the new state. The other side may fence
+ * this node and continue, so the disk must not let it start alone. A node that is alone already has survived a split.
+ */
+static void mark_leaving_nodes(const struct context *ctx, struct repl_state *next)
+{
+	const struct node_names *before = &ctx->repl.sync_set;
+
+	next->leaving_nodes = ctx->repl.leaving_nodes;
+	for (size_t i = 0; ctx->partition_members.count > 1 && i < before->count; i++)
+		if (!node_names_has(&next->sync_set, before->names[i]))
+			(void)node_names_add(&next->leaving_nodes, before->names[i]);
+}
+
+int sync_set_store(struct context *ctx, const struct repl_state *next)
+{
+	struct repl_state marked = *next;
+
+	mark_leaving_nodes(ctx, &marked);
+	if (next->sync_set.count > 1 || (node_names_equal(&next->sync_set, &ctx->repl.sync_set) &&
+					 !dual_conflict_backlog_is_set_aside(ctx)))
+		return context_write_repl_state(ctx, &marked);
+	return store_as_only_member(ctx, marked);
+}
+
+int sync_set_confirm_removals(struct context *ctx)
+{
+	const struct node_names *leaving = &ctx->repl.leaving_nodes;
+	struct repl_state next = ctx->repl;
+	int r;
+
+	if (!leaving->count)
+		return 0;
+	pacemaker_await_stable_membership(&ctx->deadline);
+	r = context_require_quorum(ctx);
+	if (r)
+		return r;
+	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
+	for (size_t i = 0; ctx->partition_members.count == 1 && i < leaving->count; i++)
+		if (context_node_is_unclean(ctx, leaving->names[i]))
+			return 0;
+	next.leaving_nodes.count = 0;
+	return context_write_repl_state(ctx, &next);
 }

@@ -109,6 +109,8 @@ int repl_state_parse_full(struct repl_state *repl, const char *text)
 	read.conflict = fields_next_choice(&f, "conflict=", conflict_names);
 	read.unproven_epoch = fields_next_number(&f, "unproven=", 0, read.epoch);
 	read.nontransactional_epoch = fields_next_number(&f, "nontransactional=", 0, read.epoch);
+	if (node_names_parse(&read.leaving_nodes, fields_next_text(&f, "leaving=")))
+		return -EINVAL;
 	*repl = read;
 	return 0;
 }
@@ -126,6 +128,10 @@ void repl_state_print_full(const struct repl_state *repl, struct buf *text)
 		buf_addf(text, " unproven=%lld", repl->unproven_epoch);
 	if (repl->nontransactional_epoch)
 		buf_addf(text, " nontransactional=%lld", repl->nontransactional_epoch);
+	if (repl->leaving_nodes.count) {
+		buf_adds(text, " leaving=");
+		node_names_print(&repl->leaving_nodes, text);
+	}
 }
 
 bool repl_state_is_newer(const struct repl_state *a, const struct repl_state *b)
@@ -329,13 +335,23 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 					 announced ? FRESHNESS_CURRENT : FRESHNESS_MAY_BE_STALE);
 }
 
+static const char *first_missing_node(const struct node_names *nodes,
+				      const struct node_names *answered)
+{
+	for (size_t i = 0; i < nodes->count; i++)
+		if (!node_names_has(answered, nodes->names[i]))
+			return nodes->names[i];
+	return NULL;
+}
+
 const char *repl_state_possibly_newer_node(const struct repl_state *repl,
 					   const struct node_names *answered)
 {
-	for (size_t i = 0; repl->freshness != FRESHNESS_CURRENT && i < repl->sync_set.count; i++)
-		if (!node_names_has(answered, repl->sync_set.names[i]))
-			return repl->sync_set.names[i];
-	return NULL;
+	const char *member = first_missing_node(&repl->sync_set, answered);
+
+	if (repl->freshness == FRESHNESS_CURRENT)
+		return NULL;
+	return member ? member : first_missing_node(&repl->leaving_nodes, answered);
 }
 
 bool repl_state_is_safe_to_save(const struct repl_state *repl)

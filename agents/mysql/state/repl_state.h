@@ -69,6 +69,8 @@ struct repl_state {
 	long long revision; /* incremented by every write; 0 if the source has no revision field */
 	char primary[NODE_NAME_MAX]; /* "" in epoch 0 */
 	struct node_names sync_set, ack_nodes;
+	/* Former members of `sync_set` that may have missed their removal in a split, and taken over since. */
+	struct node_names leaving_nodes;
 	/*
 	 * Set by force-election: the administrator has accepted the data on the nodes in `ack_nodes` as
 	 * complete.
@@ -96,8 +98,9 @@ void repl_state_print(const struct repl_state *repl, struct buf *text);
 
 /*
  * Parse and print the full form: the short form, then "revision=3 forced=0 floor=0-1-9 events=-",
- * then "floor_size=9" unless that is 0, "conflict=held" or "conflict=resolved" if there is one, and
- * "unproven=5" and "nontransactional=6" unless they are 0. The parser skips further fields.
+ * then "floor_size=9" unless that is 0, "conflict=held" or "conflict=resolved" if there is one,
+ * "unproven=5" and "nontransactional=6" unless they are 0, and "leaving=db2" unless that is empty.
+ * The parser skips further fields.
  */
 int repl_state_parse_full(struct repl_state *repl, const char *text);
 void repl_state_print_full(const struct repl_state *repl, struct buf *text);
@@ -184,8 +187,8 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 
 /*
  * Returns a node that may have written a later state than this result of repl_state_select_latest(), or NULL.
- * Only a member of `sync_set` can have done so, and its stored copy is visible only while it runs the
- * resource. Until all of them are in `answered`, no node may write the state or start replicating.
+ * Only a member of `sync_set` or `leaving_nodes` can have done so, and its stored copy is visible only while
+ * it runs the resource. Until all of them are in `answered`, no node may write the state or start replicating.
  */
 const char *repl_state_possibly_newer_node(const struct repl_state *repl,
 					   const struct node_names *answered);
