@@ -41,7 +41,7 @@ static int sync_acknowledged_commits(struct context *ctx)
 /*
  * A node that has left may have stored an epoch of its own during the split, before it was fenced. It has
  * acknowledged nothing in it, so this node's state must be the later one when they meet again.
- * Returns whether the revision was raised for that.
+ * Returns whether `next` has a new epoch, whose revision must be raised for that.
  */
 static bool outrank_absent_nodes(const struct context *ctx, struct repl_state *next)
 {
@@ -49,22 +49,19 @@ static bool outrank_absent_nodes(const struct context *ctx, struct repl_state *n
 		return false;
 	if (context_is_dual_primary(ctx))
 		next->epoch = ctx->repl.epoch + 1;
-	if (next->epoch <= ctx->repl.epoch)
-		return false;
-	next->revision += ABSENT_NODE_REVISIONS_MAX;
-	return true;
+	return next->epoch > ctx->repl.epoch;
 }
 
 /*
- * With three nodes, the one that has left may have outranked another, and reached the same revision. Only a node
- * that still has quorum gets a later one.
+ * Of three nodes, one can outrank the second and be cut off from the third. Its high revision would also outrank
+ * the next primary, so it gets that only if it still has quorum after it has announced the epoch.
  */
-static int announce_next_revision(struct context *ctx)
+static int announce_high_revision(struct context *ctx)
 {
 	struct repl_state next = ctx->repl;
 	const int r = context_require_quorum(ctx);
 
-	next.revision++;
+	next.revision += ABSENT_NODE_REVISIONS_MAX;
 	return r ? r : context_write_repl_state(ctx, &next);
 }
 
@@ -83,10 +80,12 @@ static int store_as_only_member(struct context *ctx, struct repl_state alone)
 	if (!r)
 		r = dual_authority_confirm_takeover(ctx);
 	outranks = outrank_absent_nodes(ctx, &alone);
+	if (outranks && ctx->nodes.count <= 2)
+		alone.revision += ABSENT_NODE_REVISIONS_MAX;
 	if (!r)
 		r = context_write_repl_state(ctx, &alone);
 	if (!r && outranks && ctx->nodes.count > 2)
-		r = announce_next_revision(ctx);
+		r = announce_high_revision(ctx);
 	if (!r)
 		dual_authority_pass(ctx, AUTHORITY_LOCAL);
 	return r;
