@@ -456,7 +456,8 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 	facts.acks_were_already_required = ctx->status.semisync_source;
 	if (!facts.commit_acks_stalled)
 		r = observe_replicas_and_confirm(ctx, timeout_ms, &facts, &seen);
-	if (r)
+	/* The write fence may have turned the acknowledgements off meanwhile. No commit has gone without one. */
+	if (r || (ctx->status.read_only && !facts.acks_were_already_required && before.count > 1))
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
 	if (facts.acks_were_already_required && !plan.requires_ack) {
