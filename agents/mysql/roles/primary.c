@@ -423,12 +423,18 @@ static int primary_confirm_membership(struct context *ctx, struct sync_set_facts
 	return r;
 }
 
-/* The cluster may have split while the state was written, so membership is checked again. */
+/*
+ * The cluster may have split while the state was written, so membership is checked again. If the nodes have already
+ * met again, only the confirmation tells the replica of its removal.
+ */
 static int primary_stop_requiring_acks(struct context *ctx, struct sync_set_facts *facts)
 {
-	const int r = primary_confirm_membership(ctx, facts);
+	int r = primary_confirm_membership(ctx, facts);
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
+		return r;
+	r = sync_set_confirm_removals(ctx);
+	if (r)
 		return r;
 	if (facts->acks_were_already_required)
 		context_log(ctx, LOG_WARNING,
