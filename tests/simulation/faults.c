@@ -6,6 +6,7 @@
 
 #define MILESTONE_TIMEOUT_MS 25000
 #define LOST_TAKEOVER_RECOVERY_MS 40000 /* about the time until the fenced node has started again */
+#define SLOW_ANNOUNCEMENT_MS 8000
 #define FAULTS_MAX 4
 
 /* Many faults are about as long as one of the timeouts. */
@@ -40,6 +41,16 @@ static void isolate_until_fencing(struct node *node)
 {
 	node->isolated_until = world.now_ms + world.pace.failure_detection +
 			       random_below((unsigned)world.pace.fencing / 2);
+}
+
+/* A commit keeps the write fence waiting, and Pacemaker's monitor comes meanwhile. */
+static void isolate_until_detection(struct node *node)
+{
+	const long long detected_at = world.now_ms + world.pace.failure_detection;
+
+	node->isolated_until = detected_at + random_below(1000);
+	node->instance.next_monitor_at = detected_at + random_below(7000);
+	client_commit();
 }
 
 static void isolate_without_fencing(struct node *node)
@@ -168,6 +179,7 @@ static const struct fault_type {
 	{"the power fails", node_power_off, LOSES_NODE, 20},
 	{"the network fails", isolate, LOSES_NODE, 12},
 	{"the network fails briefly", isolate_until_fencing, LOSES_NODE, 2},
+	{"the network fails until that is detected", isolate_until_detection, LOSES_NODE, 0},
 	{"the network and fencing fail", isolate_without_fencing, LOSES_NODE, 4},
 	{"the network fails, and fencing is confirmed wrongly", isolate_and_confirm_fencing,
 	 LOSES_REDUNDANCY, 0},
@@ -222,7 +234,8 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
 		return find_kind(isolate_and_confirm_fencing);
 	if (faults->series == SERIES_SHORT_SPLIT)
-		return find_kind(isolate_until_fencing);
+		return find_kind(random_percent(50) ? isolate_until_fencing :
+						      isolate_until_detection);
 	if (faults->series == SERIES_FAILOVERS && !faults->count && faults->planned_count > 2)
 		return find_kind(switch_over);
 	if (faults->series == SERIES_FAILOVERS)
@@ -322,6 +335,8 @@ struct faults faults_plan(void)
 	} else if (world.setup.primary_count == 2 && random_percent(20)) {
 		faults.series = SERIES_RIVAL_TAKEOVERS;
 		faults.planned_count = 2 + (int)random_below(2);
+		if (random_percent(75))
+			world.pace.announcement = SLOW_ANNOUNCEMENT_MS;
 	} else if (random_percent(10)) {
 		faults.series = SERIES_SHORT_SPLIT;
 		faults.planned_count = 1;
