@@ -591,6 +591,8 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		return 0;
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
+	if (!r)
+		r = follow_await_semisync_admission(ctx, &theirs);
 	return r ? r :
 		   follow_start_replication(ctx, REPLICA_RECEIVER, may_acknowledge_commits(ctx));
 }
