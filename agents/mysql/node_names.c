@@ -67,12 +67,17 @@ void node_names_print(const struct node_names *nodes, struct buf *text)
 		buf_addf(text, "%s%s", i ? "," : "", nodes->names[i]);
 }
 
-bool node_names_has_all(const struct node_names *nodes, const struct node_names *part)
+const char *node_names_first_missing(const struct node_names *nodes, const struct node_names *part)
 {
 	for (size_t i = 0; i < part->count; i++)
 		if (!node_names_has(nodes, part->names[i]))
-			return false;
-	return true;
+			return part->names[i];
+	return NULL;
+}
+
+bool node_names_has_all(const struct node_names *nodes, const struct node_names *part)
+{
+	return !node_names_first_missing(nodes, part);
 }
 
 bool node_names_equal(const struct node_names *a, const struct node_names *b)

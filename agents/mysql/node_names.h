@@ -29,4 +29,6 @@ int node_names_parse(struct node_names *nodes, const char *text);
 
 /* Return whether `nodes` contains every name in `part`, and whether `a` and `b` are equal as sets. */
 bool node_names_has_all(const struct node_names *nodes, const struct node_names *part);
+/* Returns the first name in `part` that `nodes` lacks, or NULL. */
+const char *node_names_first_missing(const struct node_names *nodes, const struct node_names *part);
 bool node_names_equal(const struct node_names *a, const struct node_names *b);

@@ -335,23 +335,14 @@ struct repl_state repl_state_select_latest(const struct repl_state_copies *copie
 					 announced ? FRESHNESS_CURRENT : FRESHNESS_MAY_BE_STALE);
 }
 
-static const char *first_missing_node(const struct node_names *nodes,
-				      const struct node_names *answered)
-{
-	for (size_t i = 0; i < nodes->count; i++)
-		if (!node_names_has(answered, nodes->names[i]))
-			return nodes->names[i];
-	return NULL;
-}
-
 const char *repl_state_possibly_newer_node(const struct repl_state *repl,
 					   const struct node_names *answered)
 {
-	const char *member = first_missing_node(&repl->sync_set, answered);
+	const char *member = node_names_first_missing(answered, &repl->sync_set);
 
 	if (repl->freshness == FRESHNESS_CURRENT)
 		return NULL;
-	return member ? member : first_missing_node(&repl->leaving_nodes, answered);
+	return member ? member : node_names_first_missing(answered, &repl->leaving_nodes);
 }
 
 bool repl_state_is_safe_to_save(const struct repl_state *repl)
