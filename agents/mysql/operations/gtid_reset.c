@@ -15,6 +15,10 @@
 #include <string.h>
 
 #define SQL_SYNTAX_ERROR 1064
+#define SQL_POSITION_CONFLICTS_WITH_BINLOG 1947
+#define SQL_POSITION_LACKS_DOMAIN 1948
+#define WRITER_POLL_INTERVAL_MS 100
+#define WRITER_LOCK_TIMEOUT_S 10
 #define RESET_ATTEMPTS_MAX 20
 #define RESET_RETRY_INTERVAL_MS 50
 
@@ -84,6 +88,8 @@ static int set_history(struct context *ctx, const char *history, const char *pos
 {
 	int r = context_execute_with_literal(ctx, ctx->dialect->set_gtid_history, history);
 
+	if (!r && position) /* which is stored in a table; see gtid_reset_unless_written() */
+		r = context_execute(ctx, "UNLOCK TABLES");
 	if (!r && position)
 		r = context_execute_with_literal(ctx, "SET GLOBAL gtid_slave_pos=", position);
 	return r ? r : context_execute(ctx, "FLUSH LOCAL ENGINE LOGS");
@@ -119,6 +125,53 @@ int gtid_reset_history(struct context *ctx, const char *history, const char *pos
 	return r ? r :
 		   reset_under_marker(ctx, history, position,
 				      rows_get_or_empty(&rows, 0, "logged"));
+}
+
+static int refuse_while_writing(struct context *ctx)
+{
+	return context_fail(ctx, -EAGAIN,
+			    "clients are still writing on this replica; point them at the primary");
+}
+
+int gtid_reset_require_no_writer(struct context *ctx, long long quiet_ms)
+{
+	const struct deadline quiet = deadline_capped(&ctx->deadline, quiet_ms);
+	AUTO_GTID struct gtid_set scanned = GTID_SET_INIT(GTID_MARIADB);
+
+	if (gtid_copy(&scanned, &ctx->status.executed_gtids))
+		return fault_no_memory(ctx->fault);
+	for (;;) {
+		const int r = context_read_server_status(ctx);
+
+		if (!r && gtid_compare(&scanned, &ctx->status.executed_gtids) != GTID_EQUAL)
+			return refuse_while_writing(ctx);
+		if (r || deadline_passed(&quiet))
+			return r;
+		(void)poll(NULL, 0, WRITER_POLL_INTERVAL_MS);
+	}
+}
+
+int gtid_reset_unless_written(struct context *ctx, const char *history, const char *position)
+{
+	/* This waits for running changes, but not for queries. */
+	int r = context_execute(
+		ctx, "SET STATEMENT lock_wait_timeout=%d FOR FLUSH TABLES WITH READ LOCK",
+		WRITER_LOCK_TIMEOUT_S);
+	unsigned error;
+
+	if (!r)
+		r = gtid_reset_require_no_writer(ctx, 0);
+	if (!r)
+		r = gtid_reset_history(ctx, history, position);
+	if (!r || !ctx->sql)
+		return r;
+	error = r == -EREMOTEIO ? sql_error_number(ctx->sql) : 0;
+	(void)context_execute(ctx, "UNLOCK TABLES");
+	/* A commit that has waited for the lock precedes the setting of the position. */
+	if (error == SQL_LOCK_TIMEOUT_ERROR || error == SQL_POSITION_CONFLICTS_WITH_BINLOG ||
+	    error == SQL_POSITION_LACKS_DOMAIN)
+		return refuse_while_writing(ctx);
+	return r;
 }
 
 /* Returns whether `logged` is the end of `history`: a binlog state on MariaDB, a GTID set on MySQL. */

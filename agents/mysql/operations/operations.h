@@ -258,6 +258,15 @@ int errant_rollback(struct context *ctx, const struct server_status *primary);
  */
 int gtid_reset_history(struct context *ctx, const char *history, const char *position);
 
+/* MariaDB: returns -EAGAIN if the server has logged more since ctx->status was read, or does so within that time. */
+int gtid_reset_require_no_writer(struct context *ctx, long long quiet_ms);
+
+/*
+ * MariaDB lets privileged clients write on a replica. This is gtid_reset_history(), with a `position`, and with their
+ * commits blocked so that it hides none. Returns -EAGAIN if one has written since ctx->status was read.
+ */
+int gtid_reset_unless_written(struct context *ctx, const char *history, const char *position);
+
 /*
  * Finishes an interrupted gtid_reset_history(), if there is one, and then updates ctx->status. Leaves
  * the data tainted, which is no error, if the server has logged other transactions since.

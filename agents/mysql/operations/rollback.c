@@ -9,7 +9,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -26,7 +25,6 @@
 #define MARIADB_CLIENT "/usr/bin/mariadb"
 #define MYSQL_SCANNED_BINLOGS_MAX 4 /* errant transactions are detected within seconds */
 #define WRITER_QUIET_PERIOD_MS 5000
-#define WRITER_POLL_INTERVAL_MS 100
 
 int defer_to_repair(const struct context *ctx)
 {
@@ -134,27 +132,6 @@ static int errant_refuse_fk_cascades(struct context *ctx, const struct touched_r
 	return r;
 }
 
-/* Returns -EAGAIN if the server has logged more since ctx->status was read, or does so within that time. */
-static int errant_require_no_writer(struct context *ctx, long long quiet_ms)
-{
-	const struct deadline quiet = deadline_capped(&ctx->deadline, quiet_ms);
-	AUTO_GTID struct gtid_set scanned = GTID_SET_INIT(GTID_MARIADB);
-
-	if (gtid_copy(&scanned, &ctx->status.executed_gtids))
-		return fault_no_memory(ctx->fault);
-	for (;;) {
-		const int r = context_read_server_status(ctx);
-
-		if (!r && gtid_compare(&scanned, &ctx->status.executed_gtids) != GTID_EQUAL)
-			return context_fail(
-				ctx, -EAGAIN,
-				"clients are still writing on this replica; point them at the primary");
-		if (r || deadline_passed(&quiet))
-			return r;
-		(void)poll(NULL, 0, WRITER_POLL_INTERVAL_MS);
-	}
-}
-
 /*
  * Undoes the errant row changes. The data is tainted meanwhile: a flashback is not logged, so an
  * interrupted one can be neither resumed nor repeated. The script stays in memory, because it is not
@@ -170,7 +147,7 @@ static int errant_run_flashback(struct errant_binlogs *e)
 	if (!r && lseek(script, 0, SEEK_SET) < 0)
 		r = fault_set_errno(ctx->fault, -errno, "lseek");
 	if (!r)
-		r = errant_require_no_writer(ctx, 0);
+		r = gtid_reset_require_no_writer(ctx, 0);
 	if (r == -EAGAIN)
 		return r;
 	if (!r)
@@ -194,9 +171,7 @@ static int errant_reset_gtid_history(struct context *ctx, const struct server_st
 	binlog_state_print_common(&ctx->status.binlog_state, &primary->binlog_state, &state);
 	if (!position || buf_error(&state))
 		return fault_no_memory(ctx->fault);
-	r = errant_require_no_writer(ctx, 0);
-	if (!r)
-		r = gtid_reset_history(ctx, state.data, position);
+	r = gtid_reset_unless_written(ctx, state.data, position);
 	return r ? r : context_read_server_status(ctx);
 }
 
@@ -272,7 +247,7 @@ static int errant_undo_and_verify(struct errant_binlogs *e, const struct server_
 	struct context *ctx = e->ctx;
 	AUTO_TOUCHED_ROWS struct touched_rows touched = {.table_count = 0};
 	const bool may_recur = e->tail_scan.extra_trx_count > 1 || demotion_has_left_a_writer(ctx);
-	int r = errant_require_no_writer(ctx, may_recur ? WRITER_QUIET_PERIOD_MS : 0);
+	int r = gtid_reset_require_no_writer(ctx, may_recur ? WRITER_QUIET_PERIOD_MS : 0);
 
 	if (!r)
 		r = row_selection_prepare_session(ctx);

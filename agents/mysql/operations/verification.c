@@ -178,7 +178,7 @@ static int discard_log_with_gap(struct context *ctx)
 	if (!position || buf_error(&history))
 		return fault_no_memory(ctx->fault);
 	r = ctx->dialect->flavour == GTID_MARIADB ?
-		    gtid_reset_history(ctx, history.data, position) :
+		    gtid_reset_unless_written(ctx, history.data, position) :
 		    gtid_reset_history(ctx, position, NULL);
 	return r ? r : doubt_settle(ctx, DOUBT_TAINTED);
 }
