@@ -20,10 +20,13 @@ static bool repl_state_has_superseded_node(const struct context *ctx)
 {
 	const long long ahead = ctx->repl.epoch - ctx->datadir_state.repl.epoch;
 
-	if (ahead)
-		return ahead > 0;
-	/* The first of two primaries continues alone without a new epoch. */
-	return context_is_dual_primary(ctx) && !context_is_in_sync_set(ctx);
+	/*
+	 * The first of two primaries continues alone without a new epoch. And a demoted one keeps replicating, so it
+	 * can be in sync again before it has saved the new epoch.
+	 */
+	if (context_is_dual_primary(ctx))
+		return ahead >= 0 && !context_is_in_sync_set(ctx);
+	return ahead > 0;
 }
 
 /*
