@@ -288,6 +288,60 @@ static bool may_have_hidden_errant(const struct context *ctx, const struct serve
 }
 
 /*
+ * Waits until the primary allows this node to acknowledge commits, if the node must fetch back its
+ * own transactions that crash recovery cut off. MariaDB discards events with its own server_id
+ * unless it is a semi-synchronous replica. A notification does not wait, because the primary may be
+ * notified later.
+ */
+static int follow_await_semisync_admission(struct context *ctx, const struct server_status *theirs)
+{
+	const struct deadline wait = deadline_capped(
+		&ctx->deadline, ctx->policy.is_urgent ? 0 : SEMISYNC_ADMISSION_TIMEOUT_MS);
+	const bool may_still_apply_ours = context_is_dual_primary(ctx) && theirs->has_source;
+	const long long epoch = ctx->repl.epoch;
+	long long self = 0;
+	int r = 0;
+
+	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
+	    (!may_still_apply_ours &&
+	     !binlog_state_lacks_server_gtids(&ctx->status.binlog_state, &theirs->binlog_state,
+					      (uint32_t)self)))
+		return 0;
+	while (!r && !may_acknowledge_commits(ctx)) {
+		if (deadline_passed(&wait))
+			return context_fail(
+				ctx, -EAGAIN,
+				"waiting for primary %s to admit this node as a replica",
+				ctx->repl.primary);
+		context_pause(SEMISYNC_ADMISSION_POLL_INTERVAL_MS);
+		r = context_read_repl_state(ctx);
+	}
+	if (r || ctx->repl.epoch == epoch)
+		return r;
+	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
+}
+
+/*
+ * Returns 0 if this process may compare the tables. The primary admits no node whose comparison is running or has
+ * failed, so a node that needs the admission gets it first.
+ */
+static int request_comparison(struct context *ctx, const struct server_status *theirs)
+{
+	int r;
+
+	if (verification_is_paused(ctx))
+		return context_fail(ctx, -EAGAIN, "%s",
+				    run_record_get(ctx->call, comparison_error));
+	r = follow_await_semisync_admission(ctx, theirs);
+	if (r) {
+		run_record_update(ctx->call, comparison_error, NULL);
+		return r;
+	}
+	r = defer_to_repair(ctx);
+	return r ? context_fail(ctx, r, "the tables must be compared with the primary's") : 0;
+}
+
+/*
  * Returns DIVERGED_TABLES for tainted or unproven data. A start or a repair first saves the errant
  * transactions, which a full copy discards. If the caller can verify the data instead, returns 0.
  */
@@ -302,14 +356,8 @@ static int refuse_if_tables_may_differ(struct context *ctx, const struct server_
 
 	if (r || (!tainted && !doubt_suggests_damage(&ctx->doubt)))
 		return r;
-	if (verification_is_possible(ctx, theirs) && !may_have_hidden_errant(ctx, theirs)) {
-		if (verification_is_paused(ctx))
-			return context_fail(ctx, -EAGAIN, "%s",
-					    run_record_get(ctx->call, comparison_error));
-		r = defer_to_repair(ctx);
-		return r ? context_fail(ctx, r, "the tables must be compared with the primary's") :
-			   0;
-	}
+	if (verification_is_possible(ctx, theirs) && !may_have_hidden_errant(ctx, theirs))
+		return request_comparison(ctx, theirs);
 	if (ctx->dialect->flavour == GTID_MARIADB && ctx->policy.saves_errant_before_copy &&
 	    (status_has_errant(&ctx->status, theirs) || context_has_buried_errant(ctx, theirs)))
 		r = errant_scan_and_save(ctx, theirs);
@@ -361,40 +409,6 @@ static int follow_reconcile_history(struct context *ctx, const struct server_sta
 		r = errant_rollback(ctx, theirs);
 	return r ? r :
 		   watermark_set_required_gtids(ctx, catches_up ? theirs : &ctx->status, theirs);
-}
-
-/*
- * Waits until the primary allows this node to acknowledge commits, if the node must fetch back its
- * own transactions that crash recovery cut off. MariaDB discards events with its own server_id
- * unless it is a semi-synchronous replica. A notification does not wait, because the primary may be
- * notified later.
- */
-static int follow_await_semisync_admission(struct context *ctx, const struct server_status *theirs)
-{
-	const struct deadline wait = deadline_capped(
-		&ctx->deadline, ctx->policy.is_urgent ? 0 : SEMISYNC_ADMISSION_TIMEOUT_MS);
-	const bool may_still_apply_ours = context_is_dual_primary(ctx) && theirs->has_source;
-	const long long epoch = ctx->repl.epoch;
-	long long self = 0;
-	int r = 0;
-
-	if (num_parse(ctx->status.server_id_or_uuid, 0, UINT32_MAX, &self) ||
-	    (!may_still_apply_ours &&
-	     !binlog_state_lacks_server_gtids(&ctx->status.binlog_state, &theirs->binlog_state,
-					      (uint32_t)self)))
-		return 0;
-	while (!r && !may_acknowledge_commits(ctx)) {
-		if (deadline_passed(&wait))
-			return context_fail(
-				ctx, -EAGAIN,
-				"waiting for primary %s to admit this node as a replica",
-				ctx->repl.primary);
-		context_pause(SEMISYNC_ADMISSION_POLL_INTERVAL_MS);
-		r = context_read_repl_state(ctx);
-	}
-	if (r || ctx->repl.epoch == epoch)
-		return r;
-	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
 }
 
 /* Two primaries compare nothing, and a mere suspicion about some tables must not keep one of them out. */
