@@ -222,6 +222,14 @@ enum pacemaker_answer pacemaker_node_is_down(const char *node, const struct dead
 	return cib_selects(deadline, NULL, "//node_state[@uname='%s'][@expected='down']", node);
 }
 
+enum pacemaker_answer pacemaker_fencing_is_enabled(const struct deadline *deadline)
+{
+	return cib_selects(
+		deadline, NULL,
+		"/cib/configuration/crm_config[not(*/nvpair[@name='stonith-enabled' or @name='fencing-enabled']"
+		"[contains(' false no n off 0 ', concat(' ', translate(@value, 'AEFLNOS', 'aeflnos'), ' '))])]");
+}
+
 /* Questions to the controller ------------------------------------------------------------------ */
 
 enum pacemaker_answer pacemaker_node_is_member(const char *node, const struct deadline *deadline)

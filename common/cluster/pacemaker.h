@@ -47,6 +47,9 @@ enum pacemaker_answer pacemaker_locate(const char *resource, const struct deadli
 /* Has Pacemaker fenced the node, or seen it shut down? */
 enum pacemaker_answer pacemaker_node_is_down(const char *node, const struct deadline *deadline);
 
+/* Is fencing enabled, as it is by default? */
+enum pacemaker_answer pacemaker_fencing_is_enabled(const struct deadline *deadline);
+
 /* Is the node in the local partition? A failed node remains a member until Corosync's timeout. */
 enum pacemaker_answer pacemaker_node_is_member(const char *node, const struct deadline *deadline);
 

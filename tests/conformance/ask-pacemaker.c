@@ -38,6 +38,8 @@ static enum pacemaker_answer ask(int count, char **word, struct buf *details)
 		return pacemaker_locate(word[1], &deadline, details);
 	if (count == 2 && !strcmp(word[0], "node_is_down"))
 		return pacemaker_node_is_down(word[1], &deadline);
+	if (count == 1 && !strcmp(word[0], "fencing_is_enabled"))
+		return pacemaker_fencing_is_enabled(&deadline);
 	if (count == 2 && !strcmp(word[0], "node_is_member"))
 		return pacemaker_node_is_member(word[1], &deadline);
 	if (count == 2 && !strcmp(word[0], "controller_responds"))

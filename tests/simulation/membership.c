@@ -228,6 +228,12 @@ enum pacemaker_answer pacemaker_node_is_down(const char *node, const struct dead
 										PACEMAKER_NO;
 }
 
+enum pacemaker_answer pacemaker_fencing_is_enabled(const struct deadline *deadline)
+{
+	(void)sim_call(20);
+	return world.setup.fencing == FENCING_WORKS ? PACEMAKER_YES : PACEMAKER_NO;
+}
+
 enum pacemaker_answer pacemaker_fencing_is_unsettled(const char *peer, const char *self,
 						     const struct deadline *deadline)
 {

@@ -358,18 +358,16 @@ static bool must_await_fencing(struct context *ctx)
 
 /*
  * Returns whether the other of two nodes has left, and may still fence this one. It may not have seen its removal
- * from the in-sync set. Without fencing, Pacemaker reports such a node as stopped, but only after it has left.
+ * from the in-sync set. The notification of its stop may precede the split, so that counts only without fencing.
  */
-static bool lost_peer_may_take_over(const struct context *ctx, const struct sync_set_facts *facts,
-				    const struct node_names *earlier_members)
+static bool lost_peer_may_take_over(const struct context *ctx, const struct sync_set_facts *facts)
 {
 	const char *peer = dual_primary_peer(ctx)->name;
 
-	if (ctx->nodes.count != 2 || facts->has_majority ||
-	    (node_names_has(&facts->nodes_unable_to_ack, peer) &&
-	     !node_names_has(earlier_members, peer) && !facts->takeover_began_with_member))
+	if (ctx->nodes.count != 2 || facts->has_majority || !context_node_is_unclean(ctx, peer))
 		return false;
-	return context_node_is_unclean(ctx, peer);
+	return !node_names_has(&facts->nodes_unable_to_ack, peer) ||
+	       pacemaker_fencing_is_enabled(&ctx->deadline) != PACEMAKER_NO;
 }
 
 /* A node that has just been without quorum may be fenced, although it is a member again. */
@@ -411,15 +409,13 @@ static bool may_be_fenced_after_isolation(struct context *ctx, const struct sync
  */
 static int primary_confirm_membership(struct context *ctx, struct sync_set_facts *facts)
 {
-	const struct node_names earlier_members = ctx->partition_members;
 	int r;
 
 	pacemaker_await_stable_membership(&ctx->deadline);
 	r = primary_observe_membership(ctx, facts);
 	facts->fencing_is_pending =
-		!r &&
-		(was_write_fenced(ctx) || may_be_fenced_after_isolation(ctx, facts) ||
-		 must_await_fencing(ctx) || lost_peer_may_take_over(ctx, facts, &earlier_members));
+		!r && (was_write_fenced(ctx) || may_be_fenced_after_isolation(ctx, facts) ||
+		       must_await_fencing(ctx) || lost_peer_may_take_over(ctx, facts));
 	return r;
 }
 
@@ -462,7 +458,7 @@ static int update_sync_set_once(struct context *ctx, struct sync_set_facts facts
 	facts.acks_were_already_required = ctx->status.semisync_source;
 	if (!facts.commit_acks_stalled)
 		r = observe_replicas_and_confirm(ctx, timeout_ms, &facts, &seen);
-	/* The write fence may have turned the acknowledgements off meanwhile. No commit has gone without one. */
+	/* The write fence turns the acknowledgements off on a read-only server, which is no fault of the replicas. */
 	if (r || (ctx->status.read_only && !facts.acks_were_already_required && before.count > 1))
 		return r;
 	plan = sync_plan_make(&ctx->repl, &facts);
@@ -505,7 +501,6 @@ static int second_primary_take_sync_set(struct context *ctx, struct sync_set_fac
 
 	if (r || !sync_plan_may_skip_acks(&ctx->repl, facts))
 		return r;
-	facts->takeover_began_with_member = ctx->partition_members.count > 1;
 	next = repl_state_next_epoch(&ctx->repl, ctx->local_node, &ctx->repl.ack_nodes);
 	return sync_set_store(ctx, &next);
 }
@@ -535,7 +530,11 @@ static int update_sync_set(struct context *ctx, struct sync_set_facts facts, lon
 		r = update_sync_set_once(ctx, facts, timeout_ms);
 	if (r > 0)
 		r = update_sync_set_once(ctx, facts, timeout_ms);
-	return r < 0 ? r : sync_set_confirm_removals(ctx);
+	if (r < 0 || !ctx->repl.leaving_nodes.count)
+		return MIN(r, 0);
+	pacemaker_await_stable_membership(&ctx->deadline);
+	r = context_require_quorum(ctx);
+	return r ? r : sync_set_confirm_removals(ctx);
 }
 
 int primary_update_after_notify(struct context *ctx, struct sync_set_facts facts)

@@ -105,7 +105,8 @@ int sync_set_store(struct context *ctx, const struct repl_state *next);
 
 /*
  * Clears ctx->repl.leaving_nodes if the announcement has reached another member, or those nodes are down. Until
- * then, this node needs them after a restart of the cluster.
+ * then, this node needs them after a restart of the cluster. Expects ctx->partition_members from a stable membership
+ * with quorum, read after the announcement.
  */
 int sync_set_confirm_removals(struct context *ctx);
 

@@ -7,8 +7,6 @@
 
 #include "mysql/roles/dual.h"
 
-#include "cluster/pacemaker.h"
-
 #define ABSENT_NODE_REVISIONS_MAX 1000 /* far more than it can write without a majority */
 
 static int stop_receiver_and_sync_relay_log(struct context *ctx)
@@ -120,14 +118,9 @@ int sync_set_confirm_removals(struct context *ctx)
 {
 	const struct node_names *leaving = &ctx->repl.leaving_nodes;
 	struct repl_state next = ctx->repl;
-	int r;
 
 	if (!leaving->count)
 		return 0;
-	pacemaker_await_stable_membership(&ctx->deadline);
-	r = context_require_quorum(ctx);
-	if (r)
-		return r;
 	/* With two_node, both halves of a split cluster have quorum until one is fenced. */
 	for (size_t i = 0; ctx->partition_members.count == 1 && i < leaving->count; i++)
 		if (context_node_is_unclean(ctx, leaving->names[i]))

@@ -17,8 +17,6 @@ struct sync_set_facts {
 	bool rejoin_delay_active; /* commits stalled repeatedly, so no replica may join yet */
 	bool has_majority;	  /* no other partition can have quorum */
 	bool fencing_is_pending;  /* two nodes have met again, but one may still be fenced */
-	/* The second of two primaries has taken over from a member. If that has left since, it was not fenced. */
-	bool takeover_began_with_member;
 
 	struct node_names nodes_unable_to_ack; /* cannot acknowledge before its next start */
 	struct node_names stopped_nodes;       /* of those, the ones whose watcher is gone */

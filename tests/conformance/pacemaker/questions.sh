@@ -26,6 +26,7 @@ yes       | node_is_down n3                    | it was shut down
 no        | node_is_down n4                    | it has lost power, but was not fenced
 no        | node_is_down n1                    | it is online
 no        | node_is_down n9                    | it does not exist
+yes       | fencing_is_enabled                 | the option is true
 "
 
 # For Filesystem resources on /srv/db and /srv/slash/, and a cloned one on /srv/local.
