@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "world.h"
 
@@ -33,15 +34,22 @@ static uint64_t logs_of(const struct node *node, int relay_count)
 	       log_contents(&node->datadir.relay_log, relay_count);
 }
 
-/* Returns the newest state that the node can see. It differs from the latest only during a split. */
+/*
+ * Returns the newest state that the node can see. It differs from the latest only during a split. A node that has
+ * missed an announcement may have read and stored it between two splits.
+ */
 static const struct repl_state *state_seen_by(const struct node *viewer)
 {
+	const struct repl_state *stored = &viewer->attributes.stored;
 	const struct repl_state *newest = NULL;
 
 	FOR_EACH_NODE(node)
 		if (node_is_member(viewer, node) && node->attributes.announced.epoch &&
 		    (!newest || repl_state_is_newer(&node->attributes.announced, newest)))
 			newest = &node->attributes.announced;
+	if (newest && stored->epoch && strcmp(stored->primary, viewer->name) != 0 &&
+	    repl_state_is_newer(stored, newest))
+		return stored;
 	return newest ? newest : &world.latest_state;
 }
 
