@@ -535,6 +535,27 @@ static bool replication_can_resume(const struct context *ctx, const struct serve
 		 status_has_received_position_str(theirs, ctx->datadir_required_gtids.position)));
 }
 
+/* Reads the replication state again. Returns -EAGAIN if its epoch is not the one that this node has saved. */
+static int require_saved_epoch(struct context *ctx)
+{
+	const int r = context_read_repl_state(ctx);
+
+	if (r || ctx->repl.epoch == ctx->datadir_state.repl.epoch)
+		return r;
+	return context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
+}
+
+/* A repair gets no notification, and may have read the replication state before a long recovery or rollback. */
+static int follow_start_as_admitted(struct context *ctx, const struct server_status *theirs,
+				    enum replica_threads threads)
+{
+	int r = ctx->policy.rollback == ROLLBACK_RUN ? require_saved_epoch(ctx) : 0;
+
+	if (!r)
+		r = follow_await_semisync_admission(ctx, theirs);
+	return r ? r : follow_start_replication(ctx, threads, may_acknowledge_commits(ctx));
+}
+
 /*
  * The primary may remove this node from `ack_nodes` at any moment of a verification. So the receiver
  * acknowledges nothing, until a monitor has seen that it may.
@@ -545,9 +566,7 @@ static int follow_after_verification(struct context *ctx, const struct config_no
 	int r = verification_run(ctx, theirs);
 
 	if (!r)
-		r = context_read_repl_state(ctx);
-	if (!r && ctx->repl.epoch != ctx->datadir_state.repl.epoch)
-		r = context_fail(ctx, -EAGAIN, NEW_PROMOTION_MESSAGE);
+		r = require_saved_epoch(ctx);
 	if (!r)
 		r = verify_and_change_source(ctx, primary);
 	return r ? r : follow_start_replication(ctx, REPLICA_BOTH_THREADS, false);
@@ -597,18 +616,13 @@ static int follow_set_up_replication(struct context *ctx, const struct config_no
 		r = verify_and_change_source(ctx, primary);
 		if (!r && doubt_comparison(&ctx->doubt) && ctx->policy.rollback == ROLLBACK_RUN)
 			return follow_after_verification(ctx, primary, &theirs);
-		return r ? r :
-			   follow_start_replication(ctx, REPLICA_BOTH_THREADS,
-						    may_acknowledge_commits(ctx));
+		return r ? r : follow_start_as_admitted(ctx, &theirs, REPLICA_BOTH_THREADS);
 	}
 	if (status->receiving && status->semisync_replica == may_acknowledge_commits(ctx))
 		return 0;
 	/* Restarting only the receiver keeps the relay log. */
 	r = replica_stop_receiver(ctx);
-	if (!r)
-		r = follow_await_semisync_admission(ctx, &theirs);
-	return r ? r :
-		   follow_start_replication(ctx, REPLICA_RECEIVER, may_acknowledge_commits(ctx));
+	return r ? r : follow_start_as_admitted(ctx, &theirs, REPLICA_RECEIVER);
 }
 
 /* Returns whether this empty server was refused because the primary's data predates its logs. */
