@@ -18,7 +18,6 @@
 #define SQL_POSITION_CONFLICTS_WITH_BINLOG 1947
 #define SQL_POSITION_LACKS_DOMAIN 1948
 #define WRITER_POLL_INTERVAL_MS 100
-#define WRITER_LOCK_TIMEOUT_S 10
 #define RESET_ATTEMPTS_MAX 20
 #define RESET_RETRY_INTERVAL_MS 50
 
@@ -153,10 +152,8 @@ int gtid_reset_require_no_writer(struct context *ctx, long long quiet_ms)
 
 int gtid_reset_unless_written(struct context *ctx, const char *history, const char *position)
 {
-	/* This waits for running changes, but not for queries. */
-	int r = context_execute(
-		ctx, "SET STATEMENT lock_wait_timeout=%d FOR FLUSH TABLES WITH READ LOCK",
-		WRITER_LOCK_TIMEOUT_S);
+	/* This waits for changes and write locks, but not for queries. A timeout would cost a full copy. */
+	int r = context_execute(ctx, "FLUSH TABLES WITH READ LOCK");
 	unsigned error;
 
 	if (!r)
@@ -168,8 +165,7 @@ int gtid_reset_unless_written(struct context *ctx, const char *history, const ch
 	error = r == -EREMOTEIO ? sql_error_number(ctx->sql) : 0;
 	(void)context_execute(ctx, "UNLOCK TABLES");
 	/* A commit that has waited for the lock precedes the setting of the position. */
-	if (error == SQL_LOCK_TIMEOUT_ERROR || error == SQL_POSITION_CONFLICTS_WITH_BINLOG ||
-	    error == SQL_POSITION_LACKS_DOMAIN)
+	if (error == SQL_POSITION_CONFLICTS_WITH_BINLOG || error == SQL_POSITION_LACKS_DOMAIN)
 		return refuse_while_writing(ctx);
 	return r;
 }
