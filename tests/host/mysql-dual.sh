@@ -53,6 +53,15 @@ join() {
 	eventually 90 in_sync && agent "$1" promote && notify $((3 - $1)) post promote promote_uname="db$1"
 }
 
+# Elects whichever node has a score.
+promote_any() {
+	{ promotable 2 && elect 2 1; } || { promotable 1 && elect 1 2; }
+}
+
+join_unpromoted() {
+	if [[ $(ledger) == *writer=db1* ]]; then join 2; else join 1; fi
+}
+
 # serve_on N: the shared address is on that node. No vip resource asks the watchers to admit it, so the nodes forget
 # what they knew, and a probe asks Pacemaker.
 serve_on() {

@@ -70,6 +70,12 @@ static bool peer_takes_precedence(struct context *ctx, const struct election_vot
 	return !node_names_has(&impaired.unfit, theirs->node);
 }
 
+static bool may_fetch_from_peer(const struct context *ctx, const struct election_vote *theirs)
+{
+	return theirs->position_final && node_names_has(&ctx->repl.sync_set, theirs->node) &&
+	       !dual_conflict_backlog_is_set_aside(ctx);
+}
+
 int dual_election_check_candidacy(struct context *ctx, struct election_vote *votes, size_t count)
 {
 	struct election_vote *theirs = count > 1 ? &votes[1] : NULL;
@@ -82,6 +88,9 @@ int dual_election_check_candidacy(struct context *ctx, struct election_vote *vot
 	r = require_peer_vote(ctx, theirs);
 	if (r || !theirs)
 		return r;
+	/* A promotion fetches those transactions, so they count toward the last known position. */
+	if (may_fetch_from_peer(ctx, theirs))
+		(void)gtid_merge(&votes[0].received_gtids, &theirs->received_gtids);
 	gtid_release(&theirs->received_gtids);
 	answered = context_try_query_peer_status(ctx, dual_primary_peer(ctx), &status);
 	if (answered && !status.read_only)
@@ -118,7 +127,7 @@ int dual_election_fetch_from_peer(struct context *ctx, struct election_vote *vot
 	/* Transactions that exist only on a node outside the in-sync set are errant. */
 	if (theirs && !node_names_has(&ctx->repl.sync_set, theirs->node))
 		gtid_release(&theirs->received_gtids);
-	if (!r && theirs && theirs->position_final && !dual_conflict_backlog_is_set_aside(ctx) &&
+	if (!r && theirs && may_fetch_from_peer(ctx, theirs) &&
 	    !gtid_contains(&ctx->status.executed_gtids, &theirs->received_gtids))
 		r = tolerate_conflict(ctx, replica_fetch_from_voter(ctx, dual_primary_peer(ctx),
 								    &theirs->received_gtids));
