@@ -64,17 +64,26 @@ take_line()
 	on_answer "$address" "$moment" "$node" "$ms"
 }
 
-# Reassembles a line that the read timeout has split.
+# Waits 50 ms if the client has no output, and reads none of it.
+has_output()
+{
+	read -r -t 0 -u "$answers" && return
+	sleep 0.05
+	read -r -t 0 -u "$answers"
+}
+
+# It reads without a timeout, because a read that times out can drop the newline that it has just consumed.
 take_lines()
 {
-	local part
+	local character
 
-	while IFS= read -r -t 0.05 -u "$answers" part; do
+	while has_output && IFS= read -r -N 1 -u "$answers" character; do
+		unfinished+=$character
+		[[ $character == $'\n' ]] || continue
 		# shellcheck disable=SC2086
-		take_line $unfinished$part
+		take_line $unfinished
 		unfinished=
 	done
-	unfinished+=$part
 }
 
 # listen SECONDS CMD...: reads the client's output until CMD succeeds; fails on timeout.
