@@ -117,6 +117,13 @@ int sessions_kill(struct context *ctx)
 	return execute(ctx, disconnect_clients, 0);
 }
 
+bool sessions_only_applier_awaits_ack(struct context *ctx)
+{
+	const struct server *server = &this_node()->server;
+
+	return server->applier_awaits_ack && !server->waiting_clients;
+}
+
 int source_list_replicas(struct context *ctx, const struct config_node *node, struct rows *replicas)
 {
 	const struct node *source = node ? node_named(node->name) : this_node();

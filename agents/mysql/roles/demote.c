@@ -153,11 +153,27 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 	return r ? r : source_set_semisync(ctx, false);
 }
 
+/* The other primary stops acknowledging after a demotion, and this node's applier would wait for good. */
+static int release_applier(struct context *ctx)
+{
+	int r;
+
+	if (!ctx->status.semisync_source ||
+	    (ctx->status.commits_awaiting_ack > 0 && !sessions_only_applier_awaits_ack(ctx)))
+		return 0;
+	r = sessions_kill(ctx);
+	return r ? r : source_set_semisync(ctx, false);
+}
+
 int demote_read_only_server(struct context *ctx)
 {
 	const bool is_fetching = ctx->status.receiving && replica_catch_up_pending(ctx);
+	int r;
 
-	return context_is_dual_primary(ctx) && is_fetching ? replica_stop_receiver(ctx) : 0;
+	if (!context_is_dual_primary(ctx))
+		return 0;
+	r = is_fetching ? replica_stop_receiver(ctx) : 0;
+	return r ? r : release_applier(ctx);
 }
 
 int demote_server(struct context *ctx)

@@ -55,7 +55,8 @@ int demote_server(struct context *ctx);
 
 /*
  * Ends the fetch of an unfinished promotion of two primaries. A server that receives cannot vote, and after a crash
- * of both nodes neither is elected without the other's vote.
+ * of both nodes neither is elected without the other's vote. Also finishes the demotion of one of two primaries that
+ * an administrator or the write fence has made read-only.
  */
 int demote_read_only_server(struct context *ctx);
 
