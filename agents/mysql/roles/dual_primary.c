@@ -23,7 +23,8 @@
 #include "mysql/watcher_client.h"
 
 #define DUAL_PRIMARY_POLL_INTERVAL_MS 20
-#define LOST_PEER_QUERY_TIMEOUT_MS 1000
+#define LOST_PEER_CONNECT_TIMEOUT_MS 1500 /* enough for one retransmission */
+#define LOST_PEER_QUERY_TIMEOUT_MS 2000
 #define BLOCK_WRITES_DELAY_MS 1000	/* for the relay log, before clients are disconnected */
 #define RELAY_LOG_DRAIN_TIMEOUT_MS 5000 /* for the rest of it, in one action */
 
@@ -117,9 +118,12 @@ bool dual_primary_find_lost_peer(struct context *ctx, struct sync_set_facts *fac
 		*ctx->fault = FAULT_INIT;
 		return false;
 	}
+	/* A fenced node does not even refuse the connection. This timeout makes its silence count as a refusal. */
+	ctx->peer_connect_timeout_ms = member ? 0 : LOST_PEER_CONNECT_TIMEOUT_MS;
 	r = context_query_peer_status(ctx, peer, LOST_PEER_QUERY_TIMEOUT_MS, &theirs);
+	ctx->peer_connect_timeout_ms = 0;
 	*ctx->fault = FAULT_INIT;
-	if (r != -ECONNREFUSED) /* which includes a connection attempt without an answer */
+	if (r != -ECONNREFUSED)
 		return false;
 	(void)node_names_add(member ? &facts->errant_or_broken : &facts->nodes_unable_to_ack,
 			     peer->name);
