@@ -7,6 +7,7 @@
 #define MILESTONE_TIMEOUT_MS 25000
 #define LOST_TAKEOVER_RECOVERY_MS 40000 /* about the time until the fenced node has started again */
 #define SLOW_ANNOUNCEMENT_MS 8000
+#define SLOW_FENCING_MS 45000
 #define FAULTS_MAX 4
 
 /* Many faults are about as long as one of the timeouts. */
@@ -51,6 +52,14 @@ static void isolate_until_detection(struct node *node)
 	node->isolated_until = detected_at + random_below(1000);
 	node->instance.next_monitor_at = detected_at + random_below(7000);
 	client_commit();
+}
+
+/* Commits stall after the node's return, while the others may still be fencing it. */
+static void isolate_and_block_port(struct node *node)
+{
+	isolate_until_detection(node);
+	world.pace.fencing = SLOW_FENCING_MS;
+	node->port_blocked_until = node->isolated_until + SLOW_FENCING_MS;
 }
 
 static void isolate_without_fencing(struct node *node)
@@ -180,6 +189,7 @@ static const struct fault_type {
 	{"the network fails", isolate, LOSES_NODE, 12},
 	{"the network fails briefly", isolate_until_fencing, LOSES_NODE, 2},
 	{"the network fails until that is detected", isolate_until_detection, LOSES_NODE, 0},
+	{"the network fails, and the port stays blocked", isolate_and_block_port, LOSES_NODE, 0},
 	{"the network and fencing fail", isolate_without_fencing, LOSES_NODE, 4},
 	{"the network fails, and fencing is confirmed wrongly", isolate_and_confirm_fencing,
 	 LOSES_REDUNDANCY, 0},
@@ -233,6 +243,9 @@ static const struct fault_type *choose_kind(const struct faults *faults)
 		return find_kind(faults->count ? node_power_off : restart_switch_evenly);
 	if (faults->series == SERIES_WRONG_CONFIRMATION && !faults->count)
 		return find_kind(isolate_and_confirm_fencing);
+	if (faults->series == SERIES_SHORT_SPLIT && world.setup.disables_write_fence &&
+	    random_percent(30))
+		return find_kind(isolate_and_block_port);
 	if (faults->series == SERIES_SHORT_SPLIT)
 		return find_kind(random_percent(50) ? isolate_until_fencing :
 						      isolate_until_detection);
