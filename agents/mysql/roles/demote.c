@@ -153,7 +153,10 @@ static int demote_gracefully(struct context *ctx, pid_t server)
 	return r ? r : source_set_semisync(ctx, false);
 }
 
-/* The other primary stops acknowledging after a demotion, and this node's applier would wait for good. */
+/*
+ * Turns the acknowledgements off, unless a client's commit waits for one. The other primary sends none after a
+ * demotion, so the applier would be blocked permanently.
+ */
 static int release_applier(struct context *ctx)
 {
 	int r;
